@@ -22,7 +22,7 @@
 <label class="full">Its S3 endpoint <input name="endpoint" required placeholder="https://b.example.com:9320"></label>
 <label class="full">Its invitation <input name="token" required autocomplete="off"></label>
 <label class="full">Buckets to replicate. If empty: none of the default namespace, all of any other <input name="buckets" placeholder="raw-*"></label>
-      <label class="full check"><input type="checkbox" name="share" value="yes"> Share target credentials, so that it goes on tiering after a failover</label>
+      <label class="full check"><input type="checkbox" name="share" value="yes"> Share target credentials, so that it continues tiering after a failover</label>
 `)
 <section>
 <h2>Or launch a cloud instance as the secondary</h2>
@@ -113,7 +113,7 @@
       @endif
     </section>
     @template.part.operatorDialog(visit = visit, id = "credentials", title = "Target credentials", action = "/sites/credentials", label = sites.settings().sharesCredentials() ? "Withhold them" : "Share them", content = @`
-      <p>With them, the secondary goes on tiering after a failover. Anyone who controls that site can then also change what is in the targets.</p>
+      <p>With them, the secondary continues tiering after a failover. Anyone who controls that site can then also change what is in the targets.</p>
       <input type="hidden" name="share" value="${sites.settings().sharesCredentials() ? "no" : "yes"}">
     `)
     @template.part.operatorDialog(visit = visit, id = "resolve", title = "Resolve a difference", action = "/sites/resolve", label = "Apply to both sites", content = @`
@@ -137,7 +137,7 @@
 <thead><tr><th scope="col">Compared</th><th scope="col">Site</th><th scope="col">Result</th><th scope="col" class="n">Versions</th><th scope="col" class="n">Size</th><th scope="col" class="n">Sent again</th></tr></thead>
 <tbody>
 @for(var proof : sites.history().proofs())
-<tr><td>@template.part.time(at = proof.at())</td><td data-name="Site">${proof.site()}</td><td data-name="Result">${proof.equal() ? "the same at both" : "not the same"}</td><td class="n" data-name="Versions">${Words.count(SitePages.slots(proof))}</td><td class="n" data-name="Size">${Words.size(SitePages.bytes(proof))}</td><td class="n" data-name="Sent again">${SitePages.mended(proof)}</td></tr>
+<tr><td>@template.part.time(at = proof.at())</td><td data-name="Site">${proof.site()}</td><td data-name="Result">${proof.equal() ? "in sync" : "out of sync"}</td><td class="n" data-name="Versions">${Words.count(SitePages.slots(proof))}</td><td class="n" data-name="Size">${Words.size(SitePages.bytes(proof))}</td><td class="n" data-name="Sent again">${SitePages.mended(proof)}</td></tr>
 @endfor
 </tbody>
 </table>
@@ -152,7 +152,7 @@
 <div class="answer" aria-live="polite"></div>
 @if(!sites.history().drills().isEmpty())
 <table class="stack">
-<thead><tr><th scope="col">Held</th><th scope="col">Result</th><th scope="col">Recovery point</th><th scope="col" class="n">Objects read</th></tr></thead>
+<thead><tr><th scope="col">Time</th><th scope="col">Result</th><th scope="col">Recovery point</th><th scope="col" class="n">Objects read</th></tr></thead>
 <tbody>
 @for(var drill : sites.history().drills())
 <tr><td>@template.part.time(at = drill.at())</td><td data-name="Result">${SitePages.result(drill)}</td><td data-name="Recovery point">${Words.second(drill.complete())}</td><td class="n" data-name="Objects read">${Words.count(SitePages.read(drill))}</td></tr>

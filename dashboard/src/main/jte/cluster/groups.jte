@@ -6,7 +6,7 @@
 <section>
 <div class="title"><h2>Metadata groups</h2>
 @if(visit.may("operator"))
-<div class="deeds"><button data-dialog="move">Move a bucket</button><button hx-post="/nodes/rebalance" hx-confirm="Move buckets out of the root group, and level the other groups? Each bucket pauses for up to two seconds." hx-target="#answer">Rebalance</button></div>
+<div class="deeds"><button data-dialog="move">Move a bucket</button><button hx-post="/nodes/rebalance" hx-confirm="Move buckets out of the root group, and balance the other groups? Each bucket pauses for up to two seconds." hx-target="#answer">Rebalance</button></div>
 @endif
 </div>
 @if(groups.pendingMoves() > 0)

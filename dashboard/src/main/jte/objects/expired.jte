@@ -8,7 +8,7 @@
 <section>
 <h2>Expired objects</h2>
 @for(var held : expired.page().held())
-<p class="alarm"><strong>Needs attention.</strong> Policy ${held.policy()} would delete more of this bucket than its brake allows in a day. Since @template.part.time(at = held.since()) the rest waits.</p>
+<p class="alarm"><strong>Needs attention.</strong> Policy ${held.policy()} would delete more of this bucket than its brake allows in a day. Since @template.part.time(at = held.since()) further deletions are blocked.</p>
 @endfor
 @if(!expired.page().held().isEmpty())
 <form class="deeds" hx-post="/objects/${expired.bucket()}/allow" hx-target="next .answer" hx-disabled-elt="find button">

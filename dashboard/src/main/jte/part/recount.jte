@@ -5,9 +5,9 @@
 @param List<UsageAnswer> wrong
 <div role="status">
 @if(wrong.isEmpty())
-<p>Every object was counted. All figures are right.</p>
+<p>Every object was counted. All totals are correct.</p>
 @else
-<p>Every object was counted. The figures of ${Words.count(wrong.size(), "bucket")} were wrong and are corrected. <a href="/usage">See them as they are now</a></p>
+<p>Every object was counted. The figures of ${Words.count(wrong.size(), "bucket")} were wrong and are corrected. <a href="/usage">Show the corrected totals</a></p>
 <ul>
 @for(var bucket : wrong)
 <li>${bucket.bucket()}: ${UsagePage.correction(bucket)}</li>

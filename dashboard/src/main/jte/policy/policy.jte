@@ -80,7 +80,7 @@
 <thead><tr><th scope="col" class="n">Version</th><th scope="col">Applied</th><th scope="col">Text</th></tr></thead>
 <tbody>
 @for(var version : inForce.versions())
-<tr><td class="n">${version.version()}</td><td>@template.part.time(at = version.since())</td><td>@if(version.version() == policy.version())active@else<a href="/editor?policy=${policy.policy()}&version=${version.version()}">View or roll back</a>@if(visit.may("author")) <button class="quiet" hx-post="/policies/${policy.policy()}/versions/${version.version()}/quote" hx-target="#way-back" hx-disabled-elt="this">Bring data back…</button>@endif@endif</td></tr>
+<tr><td class="n">${version.version()}</td><td>@template.part.time(at = version.since())</td><td>@if(version.version() == policy.version())active@else<a href="/editor?policy=${policy.policy()}&version=${version.version()}">View or roll back</a>@if(visit.may("author")) <button class="quiet" hx-post="/policies/${policy.policy()}/versions/${version.version()}/quote" hx-target="#way-back" hx-disabled-elt="this">Recall data…</button>@endif@endif</td></tr>
 @endfor
 </tbody>
 </table>

@@ -24,9 +24,9 @@
 @if(bucket.cause() != null)<p class="notice bad key">${bucket.state().equals("unknown") ? Words.sentence(bucket.cause()) : "Protection " + Words.timed(bucket.cause())}.</p>@endif
 @if(bucket.lost().versions() > 0)<p class="notice bad">Damaged, so that a restore would not bring them: ${Words.count(bucket.lost().versions(), "version")}@if(bucket.evidence() != null) (<span class="key">${String.join(", ", bucket.evidence().lostKeys())}</span>)@endif. See <code>spillway object lost</code>.</p>@endif
 @if(wave != null)
-<p class="notice bad key" id="wave"><strong>An unusual wave:</strong> ${ChangeChart.changes(wave.overwrites(), wave.deletes())} by access key <code>${wave.accessKey()}</code>, beginning at ${Words.second(wave.before())}. If nobody meant it, revoke the key first. <a href="${new PastFolder(home, wave.before(), "").open("")}">Browse the bucket before the wave</a></p>
+<p class="notice bad key" id="wave"><strong>An unusual wave:</strong> ${ChangeChart.changes(wave.overwrites(), wave.deletes())} by access key <code>${wave.accessKey()}</code>, beginning at ${Words.second(wave.before())}. If it was not intended, revoke the key first. <a href="${new PastFolder(home, wave.before(), "").open("")}">Browse the bucket before the wave</a></p>
 <div class="deeds"><button data-dialog="dismiss">Dismiss the wave…</button></div>
-@template.part.operatorDialog(visit = visit, id = "dismiss", title = "Dismiss the wave", action = home + "/dismiss", label = "These changes were meant", look = "main", content = @`
+@template.part.operatorDialog(visit = visit, id = "dismiss", title = "Dismiss the wave", action = home + "/dismiss", label = "These changes were intended", look = "main", content = @`
 <p>The alarm ends, and the start of the wave is forgotten. The history stays, so the bucket can still be rolled back.</p>
 `)
 @endif
@@ -57,7 +57,7 @@
 @template.protect.moment(home = home, at = wave == null ? Instant.ofEpochSecond(Instant.now().getEpochSecond()) : wave.before())
 @if(history != null)
 <div class="deeds"><button class="danger" data-dialog="purge">Purge the history…</button></div>
-@template.part.operatorDialog(visit = visit, id = "purge", title = "Purge the history", action = home + "/purge", label = "Destroy for good", look = "main danger", content = @`
+@template.part.operatorDialog(visit = visit, id = "purge", title = "Purge the history", action = home + "/purge", label = "Purge permanently", look = "main danger", content = @`
 <p>All that clients overwrote or deleted before this time is destroyed. The bucket can then no longer be rolled back past it.</p>
 <label class="full">Before (${ZoneId.systemDefault().getId()}) <input type="datetime-local" name="before" step="any" required></label>
 `)

@@ -45,7 +45,7 @@
 @elseif(plan.changes() > 0)<p>${Words.size(plan.bytes())} come back. Nothing is downloaded or copied. What is newer is set aside for a week at least.</p>
 @elseif(job.state().equals("ready") && plan.gone() == 0)<p>No object differs from what it was then.</p>@endif
 @if(job.warning() != null)<p class="notice warn">${job.warning()}</p>@endif
-@if(job.byVersions())<p class="notice warn">No history reaches that far, so this goes by the bucket's versions. It cannot see versions that were deleted for good, or changes of tags; an even older version may then become current.</p>@endif
+@if(job.byVersions())<p class="notice warn">No history reaches that far, so this uses the bucket's versions. It cannot see versions that were permanently deleted, or changes of tags; an even older version may then become current.</p>@endif
 @endif
 </section>
 @if(!over && visit.may("operator"))

@@ -8,10 +8,10 @@
 <div class="answer" id="answer" aria-live="polite"></div>
 <div id="administrators" hx-get="/settings/administrators" hx-trigger="keys-changed from:body" hx-select="#administrators" hx-swap="outerHTML" hx-disinherit="*">
 @if(administrators.keys().isEmpty())
-<p>There is none yet. Make one for each person, so that the audit log names them.</p>
+<p>No admin keys yet. Create one for each person, so that the audit log names them.</p>
 @else
 <table>
-<thead><tr><th scope="col">Name</th><th scope="col">Role</th><th scope="col" class="wide">Made</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
+<thead><tr><th scope="col">Name</th><th scope="col">Role</th><th scope="col" class="wide">Created</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var key : administrators.keys())
 <tr><td>${key.name()}</td><td>${key.role()}</td><td class="wide">@template.part.time(at = key.created())</td><td><details class="more"><summary>Delete…<span class="unseen"> ${key.name()}</span></summary><button class="quiet" hx-post="/settings/administrators/${key.name()}/delete" hx-confirm="Delete this admin key? Its owner loses access at once." hx-target="#answer">Log ${key.name()} out and delete the key</button></details></td></tr>
@@ -25,7 +25,7 @@
 <form class="fields" hx-post="/settings/administrators" hx-target="#answer" hx-disabled-elt="find button">
 <label>Name <input name="name" required autocomplete="off" placeholder="anna"></label>
 <label>Role <select name="role"><option value="viewer">viewer: read-only access</option><option value="author">author: writes and runs policies, recalls objects</option><option value="operator">operator: full access</option></select></label>
-<div>@template.part.deed(visit = visit, needs = "operator", label = "Make the key", look = "main")</div>
+<div>@template.part.deed(visit = visit, needs = "operator", label = "Create admin key", look = "main")</div>
 </form>
 </section>
 `)

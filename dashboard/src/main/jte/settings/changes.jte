@@ -14,7 +14,7 @@
 @else
 <p>The last ${audit.changes().size()} requested changes, newest first. The log itself keeps more.</p>
 <table>
-<thead><tr><th scope="col">At</th><th scope="col">Who</th><th scope="col" class="wide">Asked for</th><th scope="col">On</th><th scope="col">Result</th></tr></thead>
+<thead><tr><th scope="col">At</th><th scope="col">Who</th><th scope="col" class="wide">Request</th><th scope="col">On</th><th scope="col">Result</th></tr></thead>
 <tbody>
 @for(var change : audit.changes())
 <tr><td>${change.time().length() > 19 ? change.time().substring(0, 19).replace('T', ' ') : change.time()}</td><td>${change.who()}</td><td class="wide"><code>${change.what()}</code></td><td class="key">${change.on()}</td><td>${change.result()}</td></tr>

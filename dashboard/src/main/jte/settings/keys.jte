@@ -16,7 +16,7 @@
 @if(visit.may("operator"))
 <details class="more"><summary>Change<span class="unseen"> ${key.accessKeyId()}</span></summary>
 <div class="deeds">
-<button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/rotate" hx-confirm="Rotate this key? The old one stops working in 7 days." hx-target="#answer">Replace; the old one works 7 more days</button>
+<button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/rotate" hx-confirm="Rotate this key? The old one stops working in 7 days." hx-target="#answer">Rotate; the old one works 7 more days</button>
 <button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/${key.scanner() ? "unmark" : "mark"}" hx-target="#answer">${key.scanner() ? "Count its reads again" : "Mark as a scanner"}</button>
 @if(key.works())
 <button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/disable" hx-confirm="Disable this key? Clients that use it lose access until you enable it." hx-target="#answer">Disable</button>
@@ -37,7 +37,7 @@
 <label>Account <input name="account" required autocomplete="off" placeholder="research"></label>
 <label>Only this bucket <input name="bucket" autocomplete="off" placeholder="any"></label>
 <label>Only this prefix <input name="prefix" autocomplete="off" placeholder="any"></label>
-<label>Works for <input name="expires" autocomplete="off" placeholder="ever, or 90d"></label>
+<label>Expires after <input name="expires" autocomplete="off" placeholder="never, or 90d"></label>
 <label class="check"><input type="checkbox" name="readOnly" value="yes"> Read-only</label>
 <label class="check"><input type="checkbox" name="scanner" value="yes"> Scanner: policies ignore its reads</label>
 <label class="check"><input type="checkbox" name="bypassGovernance" value="yes"> May bypass governance retention and remove legal holds</label>

@@ -7,7 +7,7 @@
 @template.settings.menu(visit = visit, here = "webhooks")
 <p>A webhook is an HTTP endpoint that receives bucket events. The owner of a bucket selects the events in its S3 notification configuration, and names the webhook by its ARN.</p>
 @if(webhooks.rows().isEmpty())
-<p>There is none yet.</p>
+<p>No webhooks yet.</p>
 @endif
 @for(var row : webhooks.rows())
 !{var webhook = row.webhook();}
@@ -30,7 +30,7 @@
 </dl>
 @if(!row.missed().isEmpty())
 <details>
-<summary>It will never get ${Words.count(row.missed().size(), "event")}${row.missed().size() < 100 ? "" : " or more"}</summary>
+<summary>Dropped: ${Words.count(row.missed().size(), "event")}${row.missed().size() < 100 ? "" : " or more"}</summary>
 <table>
 <thead><tr><th scope="col">At</th><th scope="col">Bucket</th><th scope="col">Event</th><th scope="col">Why</th></tr></thead>
 <tbody>
@@ -60,7 +60,7 @@
 <label class="check"><input type="checkbox" name="inside" value="yes"> Allow a private or loopback address</label>
 <div>@template.part.deed(visit = visit, needs = "operator", label = "Add the webhook", look = "main")</div>
 </form>
-<p class="muted"><small>Each event carries the token as <code>Authorization: Bearer</code>. A name that is there already gets the new address and token.</small></p>
+<p class="muted"><small>Each event carries the token as <code>Authorization: Bearer</code>. An existing webhook of this name gets the new address and token.</small></p>
 <div class="answer" aria-live="polite"></div>
 </section>
 `)

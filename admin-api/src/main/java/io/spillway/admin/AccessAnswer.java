@@ -26,7 +26,7 @@ public record AccessAnswer(String bucket, String owner, String ownership, boolea
         }
     }
 
-    /** Sentences for people. */
+    /** Returns the access settings as sentences for display. */
     public List<String> summary() {
         return List.of(
                 "Bucket " + bucket + " belongs to account " + owner + ". Public access: "

@@ -28,16 +28,16 @@ import io.micronaut.serde.ObjectMapper;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.NamespaceName;
 
-/** Calls the administration API of one appliance. Tries once: its user is there to try again. */
+/** Calls the admin API of one appliance. It never retries, which is left to the user. */
 public final class AdminClient implements AutoCloseable {
     private static final Duration CONNECT_PATIENCE = Duration.ofSeconds(5);
-    /** A target that is added or probed is asked some ten times, and each call to a cloud may take minutes. */
+    /** Adding or probing a target takes about ten cloud requests, each of which may take minutes. */
     private static final Duration PATIENCE = Duration.ofMinutes(15);
-    /** Of the status of an error that no answer brought. */
     private static final int NONE = 0;
 
     static {
-        // Earlier releases close a connection that was idle for 30 s. This side goes first, or a request could meet the closing.
+        // Earlier releases close a connection after 30 idle seconds. The client closes first, so that no request races
+        // with that.
         if (System.getProperty("jdk.httpclient.keepalive.timeout") == null) {
             System.setProperty("jdk.httpclient.keepalive.timeout", "20");
         }
@@ -59,9 +59,9 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /**
-     * A client of the appliance at this address.
+     * Creates a client for the appliance at this address.
      *
-     * @param certificate file with the only one that is trusted; without it, those that this machine trusts
+     * @param certificate the file of the only trusted certificate; if empty, the system trust store applies
      */
     public static AdminClient at(URI address, Secret token, Optional<Path> certificate) throws UnreachableException {
         boolean plain = certificate.isEmpty() && "http".equals(address.getScheme());
@@ -84,7 +84,7 @@ public final class AdminClient implements AutoCloseable {
         return HttpClient.newBuilder().connectTimeout(CONNECT_PATIENCE).version(HttpClient.Version.HTTP_1_1);
     }
 
-    /** What calls an appliance, for those who only hand calls on. */
+    /** Creates a raw HTTP client, for callers that only forward requests. */
     public static HttpClient http(Optional<Path> certificate) throws UnreachableException {
         HttpClient.Builder http = builder();
         if (certificate.isPresent()) {
@@ -93,7 +93,10 @@ public final class AdminClient implements AutoCloseable {
         return http.build();
     }
 
-    /** The same appliance by another token and with more headers, over the same connections: to close one is to close both. */
+    /**
+     * Returns a client with another token and extra headers. Both clients share connections, so closing one closes
+     * both.
+     */
     public AdminClient with(Secret other, Map<String, String> more) {
         return new AdminClient(address, other, more, http, namespace);
     }
@@ -169,13 +172,12 @@ public final class AdminClient implements AutoCloseable {
         }
     }
 
-    /** Reads an answer. */
     public static <T> T read(String json, Class<T> type) throws RefusedException {
         try {
             return Optional.ofNullable(ObjectMapper.getDefault().readValue(json, type))
                     .orElseThrow(() -> new IOException("it is empty"));
         } catch (IOException e) {
-            throw new RefusedException("the answer cannot be understood (" + e.getMessage()
+            throw new RefusedException("cannot parse the response (" + e.getMessage()
                     + "); use the command line of the appliance's own release");
         }
     }
@@ -240,7 +242,6 @@ public final class AdminClient implements AutoCloseable {
         }
     }
 
-    /** A value as it stands in a route or a query. */
     public static String encode(String value) {
         return URLEncoder.encode(value, StandardCharsets.UTF_8).replace("+", "%20");
     }
@@ -258,7 +259,7 @@ public final class AdminClient implements AutoCloseable {
             this.status = status;
         }
 
-        /** The HTTP status of the answer; 0 if it was the client that refused. */
+        /** Returns the HTTP status of the response, or 0 if the error arose in the client. */
         public int status() {
             return status;
         }

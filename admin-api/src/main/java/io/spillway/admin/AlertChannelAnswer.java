@@ -18,7 +18,7 @@ import io.micronaut.serde.annotation.Serdeable;
 @JsonInclude(JsonInclude.Include.ALWAYS)
 public record AlertChannelAnswer(String name, String type, String destination, String problem,
         List<AlertDelivery> deliveries) {
-    /** One attempt. The error is empty after a success. */
+    /** Records one attempt to deliver an alert. The error is empty after a success. */
     @Serdeable
     @JsonInclude(JsonInclude.Include.ALWAYS)
     public record AlertDelivery(Instant time, String channel, String subject, String error) {}

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Serdeable
 public record AuditAnswer(List<Change> changes, @Nullable List<String> unreadNodes) {
-    /** Who asked for what, on what, and with which result; all as the log has it. In a cluster, {@code node} recorded it. */
+    /** One audit log entry: the caller, action, subject and result. In a cluster, {@code node} recorded it. */
     @Serdeable
     public record Change(String time, String who, String what, String on, String result, String client,
             @Nullable String node) {}

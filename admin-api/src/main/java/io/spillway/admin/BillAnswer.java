@@ -8,12 +8,17 @@ import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What policies will move in twelve months, and what that costs. {@code state} is running, done or failed with a
- * {@code problem}. While it is running, {@code looked} objects were looked at, and figures are an estimate, or empty.
- * {@code from} is the beginning of the first month. {@code prices} name the sources of the prices with their days.
- * {@code room} is null where the bill is not of all that is in force. {@code unread} is null unless objects are missing in
- * the bill; the total is not {@code complete} then. {@code finishes} is when all that is due now has moved. {@code upkeep} has the audits,
- * backups and compaction, which are part of the total. {@code comparison} prices a simulated policy at each provider.
+ * A twelve-month estimate of what policies will move and cost.
+ *
+ * @param state running, done, or failed with a {@code problem}; while running, the figures are provisional or empty
+ * @param looked the objects scanned so far
+ * @param from the start of the first month
+ * @param prices the sources and dates of the prices
+ * @param room the capacity forecast; null unless the estimate covers all active policies
+ * @param unread null unless objects are missing from the estimate, which makes the total incomplete
+ * @param finishes when all objects that are due now will have moved
+ * @param upkeep audits, backups and compaction, which the total includes
+ * @param comparison the cost of a simulated policy at each provider
  */
 @Serdeable
 @JsonInclude(JsonInclude.Include.ALWAYS)
@@ -41,12 +46,12 @@ public record BillAnswer(@Nullable String simulation, String state, @Nullable St
     /** Objects that rules move, or delete. One that moves and is deleted later counts in both. */
     public record Volume(long objects, long bytes) {}
 
-    /** What the rules move within the year. */
+    /** Returns the objects and bytes that the rules move within the year. */
     public Volume moved() {
         return volume(false);
     }
 
-    /** What the rules delete within the year. */
+    /** Returns the objects and bytes that the rules delete within the year. */
     public Volume deleted() {
         return volume(true);
     }
@@ -67,16 +72,21 @@ public record BillAnswer(@Nullable String simulation, String state, @Nullable St
         return action != null && action.startsWith("expire");
     }
 
-    /** What is missing: so many {@code rows} of an inventory, or buckets, with the first {@code reasons}. */
+    /** The number of inventory {@code rows} or buckets that could not be read, with the first {@code reasons}. */
     @Serdeable
     public record Unread(long rows, List<String> reasons) {}
 
     /**
-     * A sum. {@code oneOff} is for moving the objects, {@code months} for keeping and reading them, {@code firstYear} for
-     * both; where not {@code complete}, a price is missing in them, and they are the least that it can be. {@code hours}
-     * is null if nobody said how fast bytes may go. {@code staying} is what the same objects would cost where they are;
-     * {@code paysAfter} the months after which moving is cheaper, null if that is not known or later than in ten years;
-     * {@code never} counts the objects whose move does not pay in ten years. Without a price for staying, these are null.
+     * One line of a cost estimate. The last four fields are null if the current location has no price.
+     *
+     * @param hours the transfer time; null if no rate is known
+     * @param oneOff the cost of moving the objects
+     * @param months the monthly costs of storing and reading them
+     * @param firstYear the sum of both costs
+     * @param complete false if a price is missing, so that the costs are lower bounds
+     * @param staying the cost of leaving the objects in place
+     * @param paysAfter the months to break even; null if unknown or more than ten years
+     * @param never the objects whose move does not break even in ten years
      */
     @Serdeable
     public record Line(@Nullable String policy, @Nullable String rule, @Nullable String action, @Nullable String target,
@@ -90,13 +100,15 @@ public record BillAnswer(@Nullable String simulation, String state, @Nullable St
             long expected) {}
 
     /**
-     * When the disks here are full, if {@code weekly} bytes go on to come each week: {@code staying} if nothing moved out any
-     * more, null if that is more than a year away; {@code moving} with the moves, null if it is later than the weeks tell.
+     * When the local disks fill up at a growth of {@code weekly} bytes a week.
+     *
+     * @param staying the date without further moves; null if more than a year away
+     * @param moving the date with the moves; null if beyond the forecast weeks
      */
     @Serdeable
     public record Room(long weekly, @Nullable Instant staying, @Nullable Instant moving) {}
 
-    /** What lies in a target already, and what a month of it costs; null if no prices are known. */
+    /** The bytes already in a target and their monthly cost, which is null without prices. */
     @Serdeable
     public record Standing(String target, @Nullable String place, long bytes, @Nullable Double month) {}
 }

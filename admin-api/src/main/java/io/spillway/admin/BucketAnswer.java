@@ -3,6 +3,6 @@ package io.spillway.admin;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.AccountAnswer.Share;
 
-/** A bucket. */
+/** The usage and quotas of a bucket. */
 @Serdeable
 public record BucketAnswer(String bucket, Share objects, Share bytes) {}

@@ -5,12 +5,12 @@ import java.util.List;
 import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
-/** Buckets by name. {@code next} is the one to go on behind; null when there are no more. */
+/** A page of buckets in name order. The next page starts after {@code next}, which is null on the last page. */
 @Serdeable
 public record BucketsAnswer(List<Bucket> buckets, @Nullable String next) {
     /**
-     * A bucket and what it holds, old versions too; {@code problem} says why that cannot be told now. Its own limits are
-     * null where it has none.
+     * A bucket and its usage, including noncurrent versions. {@code problem} says why usage is unavailable. The quotas
+     * {@code mostObjects} and {@code mostBytes} are null if unset.
      */
     @Serdeable
     public record Bucket(String bucket, String account, long objects, long bytes, @Nullable Long mostObjects,

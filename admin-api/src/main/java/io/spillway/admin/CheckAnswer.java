@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 @Serdeable
 public record CheckAnswer(boolean accepted, @Nullable String policy, List<String> rules, List<Finding> problems) {
 
-    /** A problem with its place, from 1; line 0 is of the policy as a whole. */
+    /** A problem at a 1-based line and column. Line 0 refers to the whole policy. */
     @Serdeable
     public record Finding(int line, int column, String message, String remedy) {}
 }

@@ -7,10 +7,11 @@ import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that are one appliance; none if there is only one.
+ * The nodes of the cluster; empty for a single node.
  *
- * @param repair what the last look at all copies has found; null if there was none yet since nodes or volumes have changed
- * @param tolerance how many more nodes can fail before a metadata group lacks a quorum; null while all nodes form one group
+ * @param repair the result of the last repair scan; null if none has run since nodes or volumes changed
+ * @param tolerance how many more nodes can fail before a metadata group lacks a quorum; null while all nodes form one
+ *     group
  */
 @Serdeable
 public record ClusterAnswer(List<NodeAnswer> nodes, @Nullable RepairAnswer repair, boolean repairPaused,
@@ -31,7 +32,7 @@ public record ClusterAnswer(List<NodeAnswer> nodes, @Nullable RepairAnswer repai
     }
 
     /**
-     * One of them.
+     * Describes one node of the cluster.
      *
      * @param leads whether it leads the root group
      * @param role root (a member of the root group), metadata (of other groups only) or storage (of none)
@@ -42,19 +43,19 @@ public record ClusterAnswer(List<NodeAnswer> nodes, @Nullable RepairAnswer repai
             @Nullable String role) {}
 
     /**
-     * Copies of the slices of objects. Small objects are on all nodes, and not counted.
+     * The result of a repair scan. Small objects are stored with the metadata and are not counted.
      *
-     * @param made copies
-     * @param waiting slices that have too few copies, since too few nodes or no room are there
-     * @param single slices that are on one node only, and lost with it
-     * @param lost slices of which no copy is left
-     * @param unread buckets that could not be read, and whose slices are in none of these counts
+     * @param made the replicas created
+     * @param waiting chunks with too few replicas for lack of nodes or free space
+     * @param single chunks stored on only one node
+     * @param lost chunks with no replica left
+     * @param unread unreadable buckets, whose chunks are not counted
      */
     @Serdeable
     public record RepairAnswer(String time, boolean running, long examined, long made, long waiting, long single,
             long singleBytes, long lost, long unread) {}
 
-    /** Lets one node in, once. */
+    /** A single-use token with which a node joins the cluster. */
     @Serdeable
     public record InvitationAnswer(String token) {
         @Override

@@ -4,7 +4,7 @@ import java.util.List;
 
 import io.micronaut.serde.annotation.Serdeable;
 
-/** Every key of the configuration, as it is in force. */
+/** The effective value of every configuration key. */
 @Serdeable
 public record ConfigurationAnswer(List<Setting> settings) {
     /**

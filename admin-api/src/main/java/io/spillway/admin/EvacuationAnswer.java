@@ -6,18 +6,19 @@ import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a target stands that is emptied into another one, or might be. {@code state} is none, running, paused or done.
+ * The progress or estimate of a target's evacuation, which is transparent to clients.
  *
- * @param to the other target; null if there is none
- * @param objects that still have their bytes there, or one of two copies; clients notice nothing of the move
- * @param requests to read them there, and as many uploads
- * @param bytes in the target
- * @param archive null if all is read at once
- * @param cost of moving them, as a text; null if nobody knows
- * @param decrypts whether the target is encrypted, and the other one is not
- * @param policies in force with a rule that moves objects there
- * @param waits why some or all of it does not move now, for people; empty unless it is running
- * @param time for the bytes, after any restores; null without another target
+ * @param state none, running, paused or done
+ * @param to the destination target; null if there is none
+ * @param objects the objects whose data or mirror is still in the target
+ * @param requests the downloads needed, and as many uploads
+ * @param bytes the bytes still in the target
+ * @param archive null if no object needs an archive restore
+ * @param cost the formatted cost; null if unknown
+ * @param decrypts whether the target is encrypted and the destination is not
+ * @param policies the active policies that move objects to the target
+ * @param waits why objects are not moving; empty unless running
+ * @param time the transfer time after any restores; null without a destination
  * @param stranded the part of {@code objects} that is in the histories of deleted buckets, and does not move
  */
 @Serdeable
@@ -38,13 +39,12 @@ public record EvacuationAnswer(String target, String state, @Nullable String to,
     }
 
     /**
-     * Objects of an archive class, which are restored before they move.
+     * Archived objects, which must be restored before they move.
      *
-     * @param restores that this takes
-     * @param restoring that the target is at now
-     * @param hours that one takes at most; null if nobody knows
-     * @param early what those cost besides that leave before the least time of their class, at most; null if that is nothing, or
-     *        nobody knows
+     * @param restores the restore requests needed
+     * @param restoring the restores in progress
+     * @param hours the maximum time of a restore; null if unknown
+     * @param early the maximum early deletion fee; null if zero or unknown
      */
     @Serdeable
     public record Archive(long restores, long restoring, @Nullable Integer hours, @Nullable String early) {}

@@ -7,43 +7,46 @@ import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of what rules have expired in a bucket, and what the brake holds there. The next page begins at {@code next}, as it
- * stands there.
+ * A page of a bucket's expired objects, and the policies that the expiry brake has stopped. Pass {@code next} unchanged
+ * to get the next page.
  */
 @Serdeable
 public record ExpiredAnswer(List<Expired> objects, List<Held> held, @Nullable String next) {
     /**
-     * What can be brought back.
+     * An expired object that can be restored.
      *
-     * @param marked whether it is still there, behind a delete marker
-     * @param until when it goes for good
+     * @param marked whether it remains as a version behind a delete marker
+     * @param until when it is permanently deleted
      */
     @Serdeable
     public record Expired(String key, String version, long bytes, boolean marked, Instant at, Instant until,
             String policy, String rule) {}
 
-    /** What takes room in a bucket although a rule has deleted it: versions without a delete marker. */
+    /** The space still used in a bucket by expired versions that have no delete marker. */
     @Serdeable
     public record Aside(String bucket, long objects, long bytes) {}
 
-    /** What became of a page that was to go for good; {@code marked} objects are old versions of the bucket, and stay. */
+    /**
+     * The result of permanently deleting a page of expired objects. The {@code marked} objects remain as noncurrent
+     * versions.
+     */
     @Serdeable
     public record Dropped(long objects, long bytes, long marked, @Nullable String next) {}
 
-    /** A version of a policy that expires nothing more in the bucket until a person has looked. */
+    /** A policy version whose expiry in the bucket is suspended until an operator allows it. */
     @Serdeable
     public record Held(String policy, long version, Instant since) {}
 
-    /** What the brake held, and until when it may expire now. */
+    /** The policies released from the expiry brake, and until when they may expire objects. */
     @Serdeable
     public record LetGo(List<Held> held, Instant until) {}
 
     /**
-     * What became of a page that was to come back.
+     * The result of restoring a page of expired objects.
      *
-     * @param taken keys at which a newer object stands, which is never replaced
-     * @param lost keys that stay away, since their bytes went with a former node
-     * @param next from where to go on; null at the end
+     * @param taken keys skipped because they hold a newer object
+     * @param lost keys whose data was lost with a former node
+     * @param next the cursor of the next page; null at the end
      */
     @Serdeable
     public record BroughtBack(long objects, long bytes, List<String> taken, List<String> lost,

@@ -9,22 +9,24 @@ import io.spillway.cluster.api.transition.Transitions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why an object's bytes are where they are ({@code last}, null if nothing ever moved them), and what comes next.
- * {@code proof} is null unless a target has them. Rules
- * leave a recalled object here until {@code stays}; the last instant of the year 9999 means for good.
- * {@code lifecycle} is what the bucket's S3 lifecycle
- * rules say, null if it has none; {@code capacity} the same of a capacity policy for all accounts.
- * {@code reading} is the most that it costs to read its bytes from where
- * they are; null where they are here, or no price is known. {@code deleted} is null unless a delete marker hides the
- * object. {@code expired} versions were deleted by rules, and can be brought back. The site {@code keeper} has the last of them too,
- * and keeps it.
+ * Explains an object's location and its next transition.
+ *
+ * @param last the latest transition; null if it has never moved
+ * @param proof the last verification; null unless a target has the data
+ * @param stays until when rules keep a recalled object local; the last instant of the year 9999 means forever
+ * @param lifecycle the forecast of the bucket's S3 lifecycle rules; null if it has none
+ * @param reading the maximum cost of a read; null if the data is local or no price is known
+ * @param deleted null unless a delete marker hides the object
+ * @param expired restorable versions that rules have deleted
+ * @param keeper the site that retains the last expired version
+ * @param capacity the forecast of a capacity policy for all accounts; null if there is none
  */
 @Serdeable
 public record HistoryAnswer(@Nullable Transition last, @Nullable Proof proof, @Nullable Instant stays,
         @Nullable Outlook outlook,
         @Nullable Outlook lifecycle, @Nullable Cost reading, @Nullable Deleted deleted,
         List<ExpiredAnswer.Expired> expired, @Nullable String keeper, @Nullable Outlook capacity) {
-    /** Whether rules leave the object here for good. */
+    /** Returns whether policy rules must leave the object on local storage permanently. */
     public boolean staysForGood() {
         return Transitions.FOREVER.equals(stays);
     }
@@ -40,7 +42,7 @@ public record HistoryAnswer(@Nullable Transition last, @Nullable Proof proof, @N
                 + " upload it again or delete it";
     }
 
-    /** Whether there is something to tell of an object that is not there. */
+    /** Returns whether the key has a delete marker or expired versions. */
     public boolean tellsOfDeletion() {
         return deleted != null || !expired.isEmpty();
     }
@@ -60,17 +62,18 @@ public record HistoryAnswer(@Nullable Transition last, @Nullable Proof proof, @N
     }
 
     /**
-     * The last proof of the remote object that holds the bytes.
+     * The last verification of the remote object.
      *
-     * @param grade of the last proof that it passed: {@code digest}, {@code sample} or {@code whole}
-     * @param at when it passed that
-     * @param failed what a later proof has found: {@code missing}, {@code altered} or {@code archived}; null if none failed
-     * @param listed when a listing of the target last found it with its length; null if none has yet, or a proof failed
+     * @param grade the method of the last successful verification: {@code digest}, {@code sample} or {@code whole}
+     * @param at when it succeeded
+     * @param failed the result of a later failed verification: {@code missing}, {@code altered} or {@code archived};
+     *     otherwise null
+     * @param listed when a listing last showed the correct length; null if none has, or verification failed
      */
     @Serdeable
     public record Proof(String grade, Instant at, @Nullable String failed, @Nullable Instant failedSince,
             @Nullable Instant listed) {
-        /** For people; {@code when} writes a time. */
+        /** Describes the verification, formatting times with {@code when}. */
         public String text(Function<Instant, String> when) {
             String passed = switch (grade) {
                 case "digest" -> "checksum reported by the target";
@@ -85,16 +88,16 @@ public record HistoryAnswer(@Nullable Transition last, @Nullable Proof proof, @N
                             passed);
         }
 
-        /** The same of the last listing; null if a proof has failed. */
+        /** Describes the last listing; returns null if verification has failed. */
         public @Nullable String listing(Function<Instant, String> when) {
             if (listed == null) {
                 return failed == null ? "not yet; each target is listed at least once a day" : null;
             }
-            return "there with its length, " + when.apply(listed);
+            return "present with the correct size, " + when.apply(listed);
         }
     }
 
-    /** A sum of money; without {@code complete}, a price is missing in it, and it is the least that it can be. */
+    /** An amount of money. Unless {@code complete}, a price is missing and the amount is a lower bound. */
     @Serdeable
     public record Cost(double amount, String currency, boolean complete) {}
 
@@ -108,17 +111,21 @@ public record HistoryAnswer(@Nullable Transition last, @Nullable Proof proof, @N
             @Nullable Instant proven, @Nullable Instant releaseDue, @Nullable String reason) {}
 
     /**
-     * What the policy that governs the bucket says. The site {@code replicate} gets the object too, if it is there. {@code nextAt} is past if the object is due
-     * already, and {@code there} is true if its bytes are where the rule wants them, or it has the storage policy that the rule wants. Where moves of the policy wait,
-     * {@code waitsFor} says why, and {@code waitsUntil} for how long; it is null if somebody has to do something.
-     * The target {@code protectedBy} gets a copy of every write.
+     * What the bucket's policy will do with an object.
+     *
+     * @param replicate the site to which the object is replicated, if that site exists
+     * @param nextAt in the past if the object is already due
+     * @param there whether the object already has the location or storage policy that the rule requires
+     * @param waitsUntil when delayed moves resume; null if an operator must act
+     * @param waitsFor why the policy's moves are delayed
+     * @param protectedBy the target that gets a protection copy of every write
      */
     @Serdeable
     public record Outlook(String policy, long version, @Nullable String replicate, @Nullable String ruleNow,
             @Nullable String nextRule,
             @Nullable Instant nextAt, @Nullable String nextAction, boolean there, @Nullable Instant waitsUntil,
             @Nullable String waitsFor, List<Reason> reasons, @Nullable String protectedBy) {
-        /** Whether the next rule is about how the bytes are kept here, and not about where they go. */
+        /** Returns whether the next rule changes the local storage policy instead of moving the object. */
         public boolean changesStoragePolicy() {
             return nextAction != null && nextAction.startsWith("store ");
         }

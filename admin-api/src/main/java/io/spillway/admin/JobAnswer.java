@@ -8,7 +8,7 @@ import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work that goes through all files with bytes of objects, on each node.
+ * A maintenance job that scans all chunk files on each node.
  *
  * @param job {@code repair}, {@code verify} or {@code balance}
  * @param bytesPerSecond at most, on each node; 0 if nobody has set a limit
@@ -20,7 +20,7 @@ public record JobAnswer(String job, boolean paused, long bytesPerSecond, List<No
     }
 
     /**
-     * How far it is on a node, as of the last half a minute.
+     * The job's progress on one node, up to 30 seconds old.
      *
      * @param ended null while it runs
      * @param counts such as {@code examined}, {@code made}, {@code waiting}, {@code replaced} and {@code damaged}

@@ -7,9 +7,9 @@ import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of what a site had alone when the other one was chosen. The next page begins at {@code next}, as it stands there.
+ * A page of writes that were not replicated before a failover. Pass {@code next} unchanged to get the next page.
  *
- * @param unheard buckets of which the lost site has not said yet what it had alone
+ * @param unheard buckets whose unreplicated writes the former primary has not reported yet
  */
 @Serdeable
 public record LeftBehindAnswer(List<Left> objects, @Nullable String next, List<String> unheard) {
@@ -25,10 +25,10 @@ public record LeftBehindAnswer(List<Left> objects, @Nullable String next, List<S
             @Nullable String change) {}
 
     /**
-     * What became of a page.
+     * The result of accepting or dropping a page of unreplicated writes.
      *
-     * @param kept what stays as it is, and why
-     * @param next from where to go on; null at the end
+     * @param kept the skipped objects, with reasons
+     * @param next the cursor of the next page; null at the end
      */
     @Serdeable
     public record Decided(long objects, long bytes, List<Kept> kept, @Nullable String next) {}

@@ -7,11 +7,11 @@ import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lifecycle rules that an S3 client has given to a bucket, and when they are carried out next. {@code rules} are those that do
- * something now, in the order in which they are asked; those of the bucket's own policy stand before them.
+ * A bucket's S3 lifecycle rules and their next run.
  *
- * @param paused since when an operator lets them rest; null if they are carried out
- * @param problem why the rules cannot be read now; null if they can
+ * @param paused when an operator paused them; null if active
+ * @param rules the effective rules in evaluation order, which follow those of the bucket's policy
+ * @param problem why the rules are unreadable; otherwise null
  */
 @Serdeable
 public record LifecycleAnswer(String bucket, String account, Instant next, @Nullable Instant paused,
@@ -21,9 +21,9 @@ public record LifecycleAnswer(String bucket, String account, Instant next, @Null
     public record Rule(String rule, String action) {}
 
     /**
-     * Whose lifecycles an operator lets rest, in words, such as {@code bucket logs}.
+     * The scopes whose lifecycle rules are paused, such as {@code bucket logs}.
      *
-     * @param still of those that were to go on, the ones that rest by another pause, each with the command that ends it
+     * @param still resumed scopes that another pause still covers, each with the command that ends it
      */
     @Serdeable
     public record Paused(List<String> paused, List<String> still) {}

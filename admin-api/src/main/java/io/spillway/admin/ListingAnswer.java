@@ -6,7 +6,7 @@ import java.util.List;
 import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
-/** Objects of a bucket by key. {@code next} is the key to go on behind; null when there are no more. */
+/** A page of objects in key order. The next page starts after {@code next}, which is null on the last page. */
 @Serdeable
 public record ListingAnswer(List<Entry> objects, @Nullable String next) {
     /**

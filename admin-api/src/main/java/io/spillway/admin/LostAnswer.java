@@ -6,10 +6,7 @@ import java.util.List;
 import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A page of objects that cannot be read. It may be empty and not the last: the next one begins at {@code next}, as it stands
- * there.
- */
+/** A page of unreadable objects. Even an empty page may have a successor: pass {@code next} unchanged to get it. */
 @Serdeable
 public record LostAnswer(List<Lost> objects, @Nullable String next) {
     /**

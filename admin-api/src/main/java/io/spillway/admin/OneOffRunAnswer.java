@@ -39,7 +39,7 @@ public record OneOffRunAnswer(String run, String policy, long version, Instant a
                 plan.looked() - rules.stream().mapToLong(RunAnswer.Rule::matched).sum(), rules, plan.problems(), null);
     }
 
-    /** As a run with a number, for printing. */
+    /** Converts this one-off run to a numbered run, for printing. */
     public RunAnswer numbered() {
         return new RunAnswer(policy, dryRun ? 0 : Long.parseLong(run.substring(run.lastIndexOf('.') + 1)), version,
                 "person", at, at, null, state, problem, containers, objects, 0, staying, rules, problems, settled,

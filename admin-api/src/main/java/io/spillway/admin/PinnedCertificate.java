@@ -18,9 +18,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import io.spillway.admin.AdminClient.UnreachableException;
 
 /**
- * Trusts the certificate in one PEM file and no other, whatever name it was made for. So a command on the appliance's own
- * machine reaches it under a local address, and a certificate that nobody signed serves as well. When the appliance shows
- * another one, the file is read again: the appliance does so too, a little earlier or later.
+ * Trusts only the certificate in one PEM file, ignoring its host name, so that local addresses and self-signed
+ * certificates work. On a mismatch the file is read again, because the appliance also reloads it.
  */
 final class PinnedCertificate extends X509ExtendedTrustManager {
     private final Path file;

@@ -8,13 +8,16 @@ import java.util.stream.Collectors;
 import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
-/** One version of an object and where its bytes are. What {@code archived} says is null unless they have to be restored before they are read, and {@code lock} unless it cannot be removed. */
+/**
+ * An object version and the location of its data. {@code archived} is null unless a read needs an archive restore;
+ * {@code lock} is null unless the version is locked.
+ */
 @Serdeable
 public record PlacementAnswer(String bucket, String key, String version, String account, long size, String etag,
         Instant modified, Map<String, String> tags, String storagePolicy, String storageClass,
         @Nullable String archived, @Nullable String lock, List<Version> versions,
         List<Metachunk> metachunks) {
-    /** Its tags in one line, as in {@code project=apollo, stage=raw}. */
+    /** Returns the object's tags in one line, as in {@code project=apollo, stage=raw}. */
     public String tagged() {
         return tags.entrySet().stream().map(tag -> tag.getKey() + "=" + tag.getValue()).sorted()
                 .collect(Collectors.joining(", "));
@@ -25,7 +28,7 @@ public record PlacementAnswer(String bucket, String key, String version, String 
     public record Version(String id, Instant modified, @Nullable Long size, @Nullable String lock,
             @Nullable String etag) {}
 
-    /** An address that reads the object until {@code until}, for whoever has it. */
+    /** A presigned download URL and its expiry time. */
     @Serdeable
     public record Download(String address, Instant until) {}
 

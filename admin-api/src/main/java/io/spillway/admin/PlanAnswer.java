@@ -8,9 +8,14 @@ import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A plan. {@code state} is running, done or failed. {@code version} is in force and {@code next} would be; null if there
- * is none. {@code looked} objects were looked at so far. {@code warnings} are to be known before it is put in force.
- * {@code finishes} is when all that is due now has moved.
+ * The planned effects of a policy change.
+ *
+ * @param version the active version; null if there is none
+ * @param next the version after applying; null if there is none
+ * @param state running, done or failed
+ * @param looked the objects scanned so far
+ * @param warnings what to review before applying
+ * @param finishes when all objects that are due now will have moved
  */
 @Serdeable
 public record PlanAnswer(String plan, String policy, @Nullable Long version, @Nullable Long next,

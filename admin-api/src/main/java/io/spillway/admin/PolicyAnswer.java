@@ -7,7 +7,7 @@ import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A policy. {@code state} is in force, paused or frozen; {@code next} is its next run by the clock, null if there is
+ * A policy. {@code state} is in force, paused or frozen; {@code next} is its next scheduled run, null if there is
  * none, and {@code last} its newest run. {@code promise} is null in a list, and for a version that was not applied from a plan at this site.
  */
 @Serdeable
@@ -18,7 +18,7 @@ public record PolicyAnswer(String policy, long version, Instant since, String st
     @Serdeable
     public record Version(long version, Instant since, String text) {}
 
-    /** A policy written from something else; {@code leftOut} is what it does not do. */
+    /** A policy converted from another format; {@code leftOut} lists what could not be converted. */
     @Serdeable
     public record Written(String text, List<String> leftOut) {}
 

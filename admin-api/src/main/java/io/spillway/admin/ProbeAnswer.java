@@ -6,9 +6,11 @@ import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a target did with an object of the probe's own, step by step. When the probe is over, also whose the target is, what it can do,
- * and what its settings are. {@code left} tells what of the probe may still stand in the target; null if nothing does.
- * {@code line} is the last measurement, by this probe or an earlier one.
+ * The steps of a target probe, which uses a test object. A finished probe also reports the target's owner, capabilities
+ * and settings.
+ *
+ * @param left the test data that may remain in the target; null if none
+ * @param line the latest network measurement, by this probe or an earlier one
  */
 @Serdeable
 public record ProbeAnswer(String id, String target, boolean over, String owner, boolean usable, List<Step> steps,

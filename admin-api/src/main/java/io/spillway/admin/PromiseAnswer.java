@@ -21,7 +21,7 @@ public record PromiseAnswer(Instant since, Instant until, @Nullable Instant fini
     @Serdeable
     public record Figures(long bytes, long requests, long egress, @Nullable Double cost) {}
 
-    /** One figure for people. */
+    /** Compares one planned figure with its actual value, formatted for display. */
     public record Row(String name, String promised, String actual, String year) {}
 
     public List<Row> rows() {

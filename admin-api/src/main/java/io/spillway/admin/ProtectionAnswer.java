@@ -97,7 +97,7 @@ public record ProtectionAnswer(String bucket, String state, @Nullable String tar
     public record Entry(String key, @Nullable String version, long bytes, @Nullable Instant modified,
             boolean changed) {}
 
-    /** The answer to the question, in a few words. */
+    /** Summarizes what the bucket would lose if this site were lost now. */
     public String wouldLose() {
         if (evidence != null && evidence.withdrawn) {
             return "possibly everything";

@@ -4,11 +4,11 @@ import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of asking for an object: its bytes are local or on their way, something moves it just now, so that it must be
- * asked for again, or they went with a lost node. One of these is 1, the others are 0. For a prefix they count one page of
- * objects, and {@code next} (deprecated) is the key to go on after; it is null after the last page.
+ * The result of a recall request: the object is {@code local}, {@code planned} for recall, {@code busy} with another
+ * move (retry later), or {@code lost} with a node. For one object, exactly one count is 1. For a prefix they cover one
+ * page, and the next starts after {@code next} (deprecated; null on the last page).
  *
- * @param lastFailure why the previous recall of the object was given up, if this request has begun another
+ * @param lastFailure why the object's previous recall was abandoned, if this request started another
  */
 @Serdeable
 public record RecallAnswer(long local, long planned, long busy, long lost, @Nullable String next,

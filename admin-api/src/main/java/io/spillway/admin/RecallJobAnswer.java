@@ -19,15 +19,18 @@ public record RecallJobAnswer(String recall, String state, @Nullable String buck
         List<String> tags, String stays, String speed, String begun, long objects, long bytes, long staying, long left,
         @Nullable String problem,
         List<Part> targets) {
-    /** The stay that has no end. */
+    /** The value of {@code stays} that keeps recalled objects local indefinitely. */
     public static final String FOREVER = "forever";
 
     /**
-     * What comes from one target. {@code restores} are requests that make archived objects readable, which takes up to
-     * {@code hours}; both are 0 where all is read at once, and {@code hours} is null where nobody knows. {@code cost}
-     * is what the provider asks for that, in the {@code currency} and at least if it is not {@code complete}; null if no price is
-     * known. The class is paid for {@code leastDays}, so that younger objects cost up to {@code early} besides.
-     * {@code download} comes after the restores.
+     * The part of a recall that comes from one target.
+     *
+     * @param restores the archive restore requests; 0 if none are needed
+     * @param hours the maximum restore time; 0 without restores, null if unknown
+     * @param cost the provider's charge, a lower bound unless {@code complete}; null without prices
+     * @param leastDays the minimum storage duration of the class
+     * @param early the maximum early deletion fee
+     * @param download the transfer that follows the restores
      */
     @Serdeable
     public record Part(String target, long objects, long bytes, long restores, @Nullable Integer hours,

@@ -6,11 +6,11 @@ import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the recovery key stands.
+ * The status of the recovery key.
  *
- * @param recoveryKey a new one, shown this once; null in other answers
- * @param confirmed whether somebody has shown to have it
- * @param left what could not be done in a target, a sentence each; the next backup to it does it
+ * @param recoveryKey a new key, returned only once; otherwise null
+ * @param confirmed whether an operator has confirmed having the key
+ * @param left failed target updates, which the next backup to each target completes
  */
 @Serdeable
 public record RecoveryAnswer(@Nullable String recoveryKey, boolean confirmed, List<String> left) {

@@ -8,11 +8,15 @@ import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run of a policy. {@code by} is clock or person, {@code asked} is when it was due or asked for, {@code at} the instant
- * that decides. {@code state} is waiting, running, done or failed, with the {@code problem} that ended it.
- * {@code settled} tells whether nothing is open and nothing due any more at the run's instant; it is null until that was
- * asked, and {@code waitsFor} names what is known to hold it back. Of all {@code objects}, a run after the first passes
- * over those that had not changed nor come of age since the last one: {@code passed}.
+ * A policy run.
+ *
+ * @param by clock (scheduled) or person (manual)
+ * @param asked when it was due or requested
+ * @param at the time at which rules are evaluated
+ * @param state waiting, running, done, or failed with a {@code problem}
+ * @param passed the {@code objects} skipped because they have neither changed nor become due since the last run
+ * @param settled whether no move is pending or due as of {@code at}; null until requested
+ * @param waitsFor the known reasons why the run has not settled
  */
 @Serdeable
 public record RunAnswer(String policy, long run, long version, String by, Instant asked, Instant at,
@@ -29,12 +33,12 @@ public record RunAnswer(String policy, long run, long version, String by, Instan
     public record Rule(String rule, String action, long matched, long bytes, long due, long dueBytes, long planned,
             long unknown, long givenUp, Map<String, Long> states) {}
 
-    /** Objects that the run looked at. */
+    /** Returns the number of objects that the run evaluated. */
     public long looked() {
         return objects - passed;
     }
 
-    /** Whether it waits for its turn, or looks at objects. */
+    /** Returns whether the run is queued or running. */
     public boolean isOpen() {
         return state.equals("waiting") || state.equals("running");
     }

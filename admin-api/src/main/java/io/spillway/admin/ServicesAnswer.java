@@ -15,23 +15,23 @@ public record ServicesAnswer(List<NodeService> nodes, List<VolumeService> volume
     }
 
     /**
-     * A node.
+     * A node and its scores.
      *
-     * @param writing for new bytes
-     * @param mark what an operator has said of it: {@code locked}, {@code draining}, {@code decommissioned}; else null
-     * @param location as {@code site.room.rack}; empty if its configuration names none
+     * @param writing the score for new writes
+     * @param mark set by an operator: {@code locked}, {@code draining}, {@code decommissioned} or null
+     * @param location as {@code site.room.rack}; empty if not configured
      */
     @Serdeable
     public record NodeService(String node, int writing, int reading, String why, @Nullable String mark,
             String location, Map<String, String> tags) {}
 
     /**
-     * A volume.
+     * A volume and its scores.
      *
-     * @param mark as of a node, or {@code lost}
-     * @param folder where it is on its node
-     * @param slots by which storage policies choose it
-     * @param copies slices of objects that it has, as of the last look; null while nobody has looked
+     * @param mark one of a node's marks, or {@code lost}
+     * @param folder the path on its node
+     * @param slots the labels by which storage policies select it
+     * @param copies its chunk count at the last scan; null before the first scan
      */
     @Serdeable
     public record VolumeService(String volume, String node, String folder, int writing, int reading, String why,

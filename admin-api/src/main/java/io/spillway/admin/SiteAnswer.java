@@ -8,19 +8,19 @@ import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This site and the other one of its pair.
+ * The status of site replication.
  *
- * @param role what this site does: ALONE, WRITES, HANDS_OVER, FOLLOWS or RESTORED
- * @param name of the other site; null if there is none
- * @param endpoint where this site calls it; null if it calls here
- * @param epoch grows whenever the sites change their roles
- * @param patterns of the names of buckets that are replicated
- * @param heard when the other site was heard of last
- * @param complete up to which time the site that follows has everything but what is late
+ * @param role ALONE (unpaired), WRITES (primary), HANDS_OVER, FOLLOWS (secondary) or RESTORED
+ * @param name the peer site; null if there is none
+ * @param endpoint the peer's URL; null if the peer connects to this site
+ * @param epoch increases with each role change
+ * @param patterns the name patterns of replicated buckets
+ * @param heard the last contact with the peer
+ * @param complete the time up to which the secondary has everything except late objects
  * @param alone buckets that only this site has
- * @param kept buckets that are no longer replicated and whose copy stays as it is, whatever is deleted at the other site
- * @param problem why nothing goes on now
- * @param left objects that a lost site had alone, over which nobody has decided yet
+ * @param kept buckets no longer replicated, whose site replica is unaffected by deletions at the peer
+ * @param problem why replication is stalled
+ * @param left unreplicated objects of a former primary that await a decision
  * @param refused selected buckets that the secondary does not accept; null from earlier releases
  */
 @Serdeable
@@ -28,7 +28,7 @@ public record SiteAnswer(String role, @Nullable String name, @Nullable String en
         List<String> patterns, @Nullable Instant heard, @Nullable Instant complete, List<BucketAnswer> buckets,
         List<String> alone, List<String> kept, @Nullable String problem, long left,
         @Nullable List<String> refused) {
-    /** For the operator of the secondary, before and after its promotion. */
+    /** Returns warnings about refused buckets for the secondary's operator, before and after its promotion. */
     public List<String> refusalWarnings() {
         if (refused == null || !role.equals("FOLLOWS")) {
             return List.of();
@@ -41,25 +41,25 @@ public record SiteAnswer(String role, @Nullable String name, @Nullable String en
     }
 
     /**
-     * A bucket that is replicated.
+     * A replicated bucket.
      *
-     * @param whole whether the site that follows has been told of all that the bucket holds
-     * @param lagMillis how old the first change is that is not there
-     * @param late how many objects wait for their bytes there
-     * @param lateObjects the first of them
+     * @param whole whether the secondary has received all of its entries
+     * @param lagMillis the age of the oldest unreplicated change
+     * @param late the number of objects whose data the secondary lacks
+     * @param lateObjects the first of those objects
      */
     @Serdeable
     public record BucketAnswer(String name, boolean whole, long lagMillis, long late, List<LateAnswer> lateObjects) {}
 
-    /** An object whose bytes are missing at the site that follows. */
+    /** An object whose data is missing at the secondary. */
     @Serdeable
     public record LateAnswer(String key, String version, String reason, Instant since) {}
 
     /**
-     * A certificate: what both sites held at {@code at}.
+     * A verification report that compares both sites at {@code at}.
      *
-     * @param equal whether nothing was missing at the site that follows, and it had no buckets besides
-     * @param compared what was, in words; null in certificates from before they said it
+     * @param equal whether the secondary lacked nothing and had no extra buckets
+     * @param compared describes what was compared; null in older reports
      */
     @Serdeable
     public record ProofAnswer(Instant at, String site, boolean equal, @Nullable String compared,
@@ -70,20 +70,20 @@ public record SiteAnswer(String role, @Nullable String name, @Nullable String en
     }
 
     /**
-     * What was compared of a bucket.
+     * The verification result of one bucket.
      *
-     * @param position the change up to which both had everything
+     * @param position the change up to which both sites were in sync
      * @param slots versions and delete markers
-     * @param mended stretches that differed and were sent again
-     * @param late objects whose bytes are missing there
+     * @param mended key ranges that differed and were resent
+     * @param late objects whose data the secondary lacks
      */
     @Serdeable
     public record ProvenAnswer(String name, long position, long slots, long bytes, long mended, long late) {}
 
     /**
-     * A certificate: whether the site that follows could have taken the writes at {@code at}.
+     * A drill report: whether the secondary was ready for failover at {@code at}.
      *
-     * @param complete up to which time it had everything but what was late
+     * @param complete the time up to which it had everything except late objects
      * @param tookMillis how long the drill took
      * @param keys access keys that clients could have used
      */
@@ -115,19 +115,19 @@ public record SiteAnswer(String role, @Nullable String name, @Nullable String en
     public record DifferenceAnswer(String setting, String reason, boolean blocking) {}
 
     /**
-     * What was tried with a bucket.
+     * The drill result of one bucket.
      *
-     * @param tried whether a copy of its file has taken writes
+     * @param tried whether a snapshot of its metadata accepted writes
      * @param read objects that were read and compared with their checksums
      */
     @Serdeable
     public record DrilledAnswer(String name, boolean tried, long read, long bytes, List<String> problems) {}
 
-    /** Buckets that the other site would get no longer. */
+    /** Buckets that would no longer be replicated. */
     @Serdeable
     public record EndingAnswer(List<String> buckets) {}
 
-    /** A token that another site is added by, good for an hour and once. */
+    /** A single-use token for pairing another site, valid for an hour. */
     @Serdeable
     public record InvitationAnswer(String token) {}
 }

@@ -6,21 +6,21 @@ import java.util.List;
 import io.micronaut.serde.annotation.Serdeable;
 
 /**
- * How the two sites did until now.
+ * The history of site replication.
  *
- * @param lag over the last day; oldest first
- * @param proofs the last times that both were compared; newest first
- * @param drills the last drills that were asked for here; newest first
+ * @param lag the last day's lag, oldest first
+ * @param proofs recent verification reports, newest first
+ * @param drills recent drills requested at this site, newest first
  */
 @Serdeable
 public record SiteHistoryAnswer(List<LagAnswer> lag, List<SiteAnswer.ProofAnswer> proofs,
         List<SiteAnswer.DrillAnswer> drills) {
     /**
-     * The worst of some seconds or minutes.
+     * The peak replication lag in one interval.
      *
-     * @param at when they began
-     * @param behindMillis how much time the site that follows lacked
-     * @param late objects whose bytes were missing there
+     * @param at the start of the interval
+     * @param behindMillis how far the secondary was behind
+     * @param late objects whose data the secondary lacked
      */
     @Serdeable
     public record LagAnswer(Instant at, long behindMillis, long late) {}

@@ -9,7 +9,7 @@ import io.spillway.cluster.api.text.Plural;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the appliance stands.
+ * Reports the status of the appliance.
  *
  * @param swift the URL at which Swift clients log in; null while Swift is off
  * @param bytesHere of objects that are here, whether or not a target has them too
@@ -63,7 +63,7 @@ public record StatusAnswer(String version, String cluster, String node, String s
         }
     }
 
-    /** A policy, or S3 lifecycles, by which nothing moves or expires until a person lets it go on. */
+    /** A policy or S3 lifecycle scope that is paused until an operator resumes it. */
     @Serdeable
     public record Paused(String what, Instant since) {}
 
@@ -76,12 +76,17 @@ public record StatusAnswer(String version, String cluster, String node, String s
     public record Account(String account, long containers, long objects, long bytes, long noncurrent) {}
 
     /**
-     * What a target holds; {@code bytesOnlyThere} are not here any more. {@code waiting} objects are to be moved there; {@code releasing} ones are there, and their
-     * local bytes will be deleted when their time has come. All metadata was and will be backed up there at these times; until
-     * the first time, {@code lastBackup} is that of the objects that moved there. {@code shredded} objects can be read by
-     * nobody, because the key of their account was destroyed. {@code deadBytes} were deleted, moved away or packed anew, and are still there. The next closed window of a policy that moves there opens at
-     * {@code windowOpens}. No move begins before {@code restsUntil}, when the target's
-     * budget begins anew. At {@code lastRestoreCheck} it last held all that a restore with the current recovery key needs.
+     * The usage and status of a target.
+     *
+     * @param bytesOnlyThere bytes with no local replica
+     * @param waiting objects queued to move to it
+     * @param releasing uploaded objects whose local data awaits release
+     * @param lastBackup the last full metadata backup; before the first, the last backup for moved objects
+     * @param shredded objects that are unreadable because their account's key was destroyed
+     * @param deadBytes bytes still stored after deletion, a move or compaction
+     * @param restsUntil when its exhausted budget resets and moves resume
+     * @param lastRestoreCheck when it last held everything needed to restore with the current recovery key
+     * @param windowOpens when the next closed window opens of a policy that moves objects to it
      */
     @Serdeable
     public record Target(String target, long objects, long bytes, long bytesOnlyThere, long movedToday, long bytesToday,

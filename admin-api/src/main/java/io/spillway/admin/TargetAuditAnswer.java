@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The audit of a target. {@code state} is none, running, waiting (the {@code problem} says for what) or done. Objects are those in
- * the target, so that a pack counts as one object: {@code digests}, {@code samples} and {@code whole} tell how many of them were proven and
+ * the target, so that a pack counts as one object: {@code digests}, {@code samples} and {@code whole} tell how many of them were verified and
  * how, and the others were listed with their right length.
  *
  * @param ended when the last audit came to its end
- * @param movedAnew objects of users whose copy was not in order, and whose bytes were still here
- * @param repaired objects of a pair of targets that were missing or altered in one, and were written anew from the other
+ * @param movedAnew user objects with bad remote data that were uploaded again from local data
+ * @param repaired objects of a pair of targets that were missing or altered in one, and were rewritten from the other
  * @param unowned objects that Spillway once wrote and nothing refers to
  * @param foreign objects that somebody else has put there
  * @param locked objects that the target keeps locked for longer than {@code tier.erase-within}
@@ -25,12 +25,12 @@ public record TargetAuditAnswer(String target, String state, @Nullable String pr
         long repaired, Stray unowned, Stray foreign, Stray locked, Stray refused, long requests, long bytesRead,
         List<Trouble> troubles) {
 
-    /** What stands in a target without being needed; the example is one key, if there are any. */
+    /** Unneeded objects in a target, with one example key if there are any. */
     @Serdeable
     public record Stray(long objects, long bytes, @Nullable String example) {}
 
     /**
-     * Objects in the target that are needed and not in order.
+     * Referenced objects in the target that failed the audit.
      *
      * @param cause missing, altered or archived
      * @param versions objects of users that are in them

@@ -3,9 +3,9 @@ package io.spillway.admin;
 import io.micronaut.serde.annotation.Serdeable;
 
 /**
- * What waits in a target for its removal.
+ * Data in a target that awaits deletion.
  *
- * @param objects of the target; each may have the bytes of many deleted objects
+ * @param objects remote objects, each of which may hold many deleted objects
  */
 @Serdeable
 public record TargetGarbage(long objects, long bytes) {}

@@ -20,7 +20,6 @@ public record UpgradeAnswer(int level, int newest, State state, List<NodeLevel> 
         nodes = List.copyOf(nodes);
     }
 
-    /** What is left to do. */
     public enum State {
         /** Some nodes run an older release, or do not answer. */
         WAITING,

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 @Serdeable
 public record UsageAnswer(String account, String bucket, long objects, long bytes, long oldVersions, long oldBytes,
         @Nullable Map<String, Long> onlyInTargets) {
-    /** What stands in place of a bucket where all are meant. */
+    /** The bucket name of a row that totals all buckets. */
     public static final String ALL = "(all)";
 
     /** What each account holds in all its buckets, by name. */
@@ -29,7 +29,6 @@ public record UsageAnswer(String account, String bucket, long objects, long byte
         return List.copyOf(accounts.values());
     }
 
-    /** Both together. */
     public UsageAnswer plus(UsageAnswer other) {
         Map<String, Long> targets = onlyInTargets == null || other.onlyInTargets == null
                 ? null

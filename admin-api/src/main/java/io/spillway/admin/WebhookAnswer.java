@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param arn what rules of buckets name it by
  * @param inside whether its address may be inside the network
  * @param delivered events since the start
- * @param waitingSeconds how old the oldest event is that it has not taken; 0 if it has all
- * @param problem why it takes nothing now
+ * @param waitingSeconds the age of the oldest undelivered event; 0 if there is none
+ * @param problem why deliveries are failing
  */
 @Serdeable
 public record WebhookAnswer(String name, String account, String url, String arn, boolean inside, boolean token,
         long delivered,
         long waitingSeconds, @Nullable String problem) {
-    /** What a webhook will never get. */
+    /** A permanently failed webhook delivery. */
     @Serdeable
     public record FailureAnswer(Instant time, String bucket, String what, String reason) {}
 }

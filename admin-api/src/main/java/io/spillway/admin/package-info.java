@@ -1,6 +1,7 @@
 /**
- * The administration API as its clients see it: what its routes answer, and a client that tells apart "it is not there" from
- * "it said no". Commands, pages and the demo speak to an appliance by these.
+ * The client side of the admin API, used by the command line, dashboard and demo. {@code AdminClient} sends requests
+ * and distinguishes connection failures from error responses. {@code Call} describes one typed request.
+ * {@code StatusAnswer}, the appliance's status, is the main response record.
  */
 @NullMarked
 package io.spillway.admin;

@@ -14,7 +14,9 @@ import io.spillway.cluster.api.text.PrintableWriter;
 
 /** Runs one command and ends the process with its code, whatever threads are left. */
 public final class Main {
-    /** A system property: the id of a process that this one ends with, though that is killed. The demo sets it. */
+    /**
+     * The system property with the ID of a process whose exit, even by a kill, also ends this one. The demo sets it.
+     */
     private static final String BOUND_TO = "spillway.bound-to";
 
     private Main() {}
@@ -46,7 +48,7 @@ public final class Main {
         }
     }
 
-    /** At once, if that has ended already. */
+    /** Exits when the given process ends, or immediately if it has already ended. */
     private static void endWith(long process) {
         Optional<ProcessHandle> running = ProcessHandle.of(process);
         if (running.isEmpty()) {

@@ -1,5 +1,6 @@
 /**
- * Where the appliance starts. Only the way in lives here; everything else has a package of its own below.
+ * The entry point of the appliance. {@code Main} runs the command line, {@code Appliance} starts and stops a node's
+ * services, and {@code AdminServer} serves the admin API and dashboard.
  */
 @NullMarked
 package io.spillway.appliance;

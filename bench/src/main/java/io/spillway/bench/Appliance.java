@@ -34,16 +34,16 @@ final class Appliance implements AutoCloseable {
         this.data = data;
     }
 
-    /** Where it says that it listens. */
+    /** The addresses from the appliance's ready line. */
     private record Ready(URI s3, URI admin) {}
 
-    /** @param settings of the configuration, {@code key=value} each */
+    /** @param settings configuration entries as {@code key=value} */
     static Appliance start(Launcher launcher, Path data, List<String> settings)
             throws IOException, InterruptedException {
         return start(launcher, data, settings, Optional.empty());
     }
 
-    /** @param invitation of a node that it is to join */
+    /** @param invitation the token of a cluster to join */
     static Appliance start(Launcher launcher, Path data, List<String> settings, Optional<String> invitation)
             throws IOException, InterruptedException {
         List<String> arguments = new ArrayList<>(
@@ -51,7 +51,7 @@ final class Appliance implements AutoCloseable {
         settings.forEach(setting -> arguments.addAll(List.of("--set", setting)));
         invitation.ifPresent(token -> arguments.addAll(List.of("--join", token)));
         Process process = launcher.command(arguments).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-        // However the generator ends, what it measured ends too.
+        // The appliance must not outlive the load generator.
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
         try {
             return new Appliance(process, ready(process), data);
@@ -67,7 +67,7 @@ final class Appliance implements AutoCloseable {
         try {
             return endpoint.get(180, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("the appliance did not say that it is ready; its own words are above", e);
+            throw new IOException("the appliance did not become ready; see its output above", e);
         }
     }
 
@@ -85,7 +85,7 @@ final class Appliance implements AutoCloseable {
         endpoint.completeExceptionally(new IOException("its output ended"));
     }
 
-    /** Of the virtual machine: the launcher becomes it. */
+    /** Returns the JVM's process ID, which it inherits from the launcher. */
     long pid() {
         return process.pid();
     }
@@ -102,7 +102,7 @@ final class Appliance implements AutoCloseable {
         return endpoint;
     }
 
-    /** As if its machine lost power; returns when it is gone. */
+    /** Sends SIGKILL and waits for the exit. */
     void kill() throws InterruptedException {
         process.destroyForcibly().waitFor();
     }
@@ -111,7 +111,7 @@ final class Appliance implements AutoCloseable {
         return new S3Load(endpoint, Credentials.read(data.resolve("credentials")), bucket);
     }
 
-    /** What a metric says now, all its labels together; 0 if there is none. */
+    /** Returns the sum of a metric over all labels, or 0 if it is absent. */
     double metric(String name) throws IOException {
         return sum(get("/metrics"), name);
     }
@@ -135,7 +135,7 @@ final class Appliance implements AutoCloseable {
         }
     }
 
-    /** Ends it as an operator would, and by force if it does not go. */
+    /** Stops the appliance with SIGTERM, or with SIGKILL after 30 seconds. */
     @Override
     public void close() {
         process.destroy();

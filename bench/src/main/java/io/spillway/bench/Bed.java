@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Where it is measured: appliances on fresh data directories, all in one folder.
+ * Starts appliances on fresh data directories in one folder.
  *
- * @param folder on the disk to measure; nothing else is in it
- * @param warmUp until the second compiler rests, which shares the cores with the load
+ * @param folder an empty folder on the disk to measure
+ * @param warmUp the time until the C2 compiler, which competes for the cores, is idle
  */
 record Bed(Launcher launcher, Path folder, Duration warmUp) {
-    /** The part of the warm-up that is GET. */
+    /** GETs take one sixth of the warm-up. */
     private static final int GET_IS_ONE_IN = 6;
     private static final Size WARM_UP_SIZE = Size.parse("4KiB");
 
@@ -34,7 +34,7 @@ record Bed(Launcher launcher, Path folder, Duration warmUp) {
         return new Bed(launcher.small(), folder, warmUp);
     }
 
-    /** Gives a new folder to the work. What is in it goes when everything has been measured, large files' bytes at once. */
+    /** Runs the work in a new folder, then truncates its large files. The folder is deleted after all measurements. */
     void withFolder(String name, Work work) throws IOException, InterruptedException {
         Path own = Files.createTempDirectory(folder, name + "-");
         try {
@@ -44,12 +44,11 @@ record Bed(Launcher launcher, Path folder, Duration warmUp) {
         }
     }
 
-    /** What is done in a folder. */
     interface Work {
         void in(Path folder) throws IOException, InterruptedException;
     }
 
-    /** So that the first figures are not those of the compiler; answers how many objects it left. */
+    /** Warms up the JIT compiler, and returns the number of objects written. */
     long warmUp(Appliance appliance) throws IOException, InterruptedException {
         Duration ofGet = warmUp.dividedBy(GET_IS_ONE_IN);
         S3Load s3 = appliance.load("warm-up-" + appliance.pid());
@@ -60,7 +59,7 @@ record Bed(Launcher launcher, Path folder, Duration warmUp) {
         Measurement get = new Load("warm-up", 16, Long.MAX_VALUE, ofGet, OptionalLong.empty())
                 .run(() -> s3.gets(body, put.operations()));
         if (put.errors() + get.errors() > 0) {
-            throw new IOException("the warm-up met errors; they are above");
+            throw new IOException("the warm-up failed; see the errors above");
         }
         return put.operations();
     }

@@ -19,11 +19,11 @@ import io.spillway.bench.Measurement.Figure;
 import io.spillway.bench.cloud.S3Fake;
 
 /**
- * What clients notice of a move, and what the move loses to them. They ask now and then, as people do. In each turn they ask while
- * nothing moves; then one batch of objects moves beside them, and an equal one moves alone.
+ * Measures how tiering and a light client load slow each other. Each iteration runs the clients alone, a batch with the
+ * clients, and an equal batch alone.
  *
- * @param objects small ones in each batch
- * @param quiet how long clients ask while nothing moves
+ * @param objects the number of small objects per batch
+ * @param quiet how long the clients run alone
  */
 record BesideUsers(Bed bed, long objects, Duration quiet) implements Scenario {
     private static final Size SMALL = Size.parse("16KiB");
@@ -32,7 +32,7 @@ record BesideUsers(Bed bed, long objects, Duration quiet) implements Scenario {
     private static final int USERS = 4;
     private static final Duration PAUSE = Duration.ofMillis(20);
     private static final int TURNS = 3;
-    /** Clients ask in slices of this length, since nobody knows how long a batch will take. */
+    /** Clients run in slices of this length, because a batch's duration is unknown. */
     private static final Duration SLICE = Duration.ofSeconds(2);
     private static final Duration LOOK = Duration.ofMillis(250);
     private static final Duration LONGEST = Duration.ofMinutes(10);
@@ -58,7 +58,7 @@ record BesideUsers(Bed bed, long objects, Duration quiet) implements Scenario {
     private void round(String where, Targets targets, Size size, long count, Report report)
             throws IOException, InterruptedException {
         bed.withFolder("data", data -> {
-            // A batch that is let go waits for the engine's next round, which is no part of what is measured.
+            // A resumed batch waits for the engine's next pass, which is not measured.
             try (Appliance appliance = bed.start(data,
                     Stream.concat(Tier.AT_ONCE.stream(), Stream.of("tier.interval=5s")).toArray(String[]::new))) {
                 bed.warmUp(appliance);
@@ -70,10 +70,10 @@ record BesideUsers(Bed bed, long objects, Duration quiet) implements Scenario {
 
     private void measure(String meanwhile, Batches batches, Report report) throws IOException, InterruptedException {
         Users users = new Users(batches.appliance());
-        // The first turn is the compiler's.
+        // The first iteration warms up the JIT compiler.
         for (int turn = 0; turn <= TURNS; turn++) {
             double goal = batches.hold(WAITING + "-" + turn);
-            // The local files of the last batch go meanwhile.
+            // The previous batch's local files are deleted during this time.
             users.ask("", quiet);
             long end = System.nanoTime() + quiet.toNanos();
             Asked before = users.askUntil("before " + meanwhile, () -> System.nanoTime() - end > 0);
@@ -111,7 +111,7 @@ record BesideUsers(Bed bed, long objects, Duration quiet) implements Scenario {
         }
     }
 
-    /** Objects that wait until they are let go. */
+    /** Batches of objects whose moves are paused until the measurement starts. */
     private record Batches(Appliance appliance, Tier tier, Size size, long count, AtomicBoolean hasBegun) {
         Batches(Appliance appliance, Tier tier, Size size, long count) {
             this(appliance, tier, size, count, new AtomicBoolean());
@@ -131,7 +131,7 @@ record BesideUsers(Bed bed, long objects, Duration quiet) implements Scenario {
             return goal;
         }
 
-        /** Lets the batch go, and returns the MiB a second from the arrival of its first bytes to that of its last. */
+        /** Resumes the batch, and returns its rate in MiB/s from the first bytes to the last. */
         double move(double goal) throws IOException, InterruptedException {
             double held = appliance.metric(MOVED);
             tier.goOn();
@@ -139,7 +139,7 @@ record BesideUsers(Bed bed, long objects, Duration quiet) implements Scenario {
             long begin = System.nanoTime();
             hasBegun.set(true);
             if (first >= goal) {
-                throw new IOException("a batch moved too quickly to be measured; take more objects by --moved");
+                throw new IOException("a batch moved too quickly to be measured; increase --moved");
             }
             return (await(moved -> moved >= goal) - first) * 1e9 / (1 << 20) / (System.nanoTime() - begin);
         }
@@ -149,7 +149,7 @@ record BesideUsers(Bed bed, long objects, Duration quiet) implements Scenario {
             double moved = appliance.metric(MOVED);
             while (!reached.test(moved)) {
                 if (System.nanoTime() - begin > LONGEST.toNanos()) {
-                    throw new IOException("a batch has not moved in " + LONGEST + "; take fewer objects by --moved");
+                    throw new IOException("a batch has not moved in " + LONGEST + "; decrease --moved");
                 }
                 Thread.sleep(LOOK);
                 moved = appliance.metric(MOVED);
@@ -160,7 +160,7 @@ record BesideUsers(Bed bed, long objects, Duration quiet) implements Scenario {
 
     private record Asked(Measurement put, Measurement get) {}
 
-    /** Some put objects, and as many get others. */
+    /** Equal numbers of PUT and GET clients. */
     private static final class Users {
         private static final int STORED = 1000;
 
@@ -188,7 +188,7 @@ record BesideUsers(Bed bed, long objects, Duration quiet) implements Scenario {
             }
         }
 
-        /** The slice in which it ended is left out, unless it was the only one. */
+        /** Runs slices until the condition holds. The last slice is discarded unless it is the only one. */
         Asked askUntil(String meanwhile, BooleanSupplier isOver) throws IOException, InterruptedException {
             Asked all = ask(meanwhile, SLICE);
             while (!isOver.getAsBoolean()) {

@@ -51,7 +51,7 @@ record BulkBucket(Path file, ContainerRef ref) {
         return new BulkBucket(file, new ContainerRef(file.getFileName().toString().replace(".db", "")));
     }
 
-    /** Writes so many objects, each so many times: first all, then all again. */
+    /** Writes all objects, in {@code times} passes. */
     void put(long objects, int times) {
         write(objects * times, objects, _ -> Stream.empty());
     }

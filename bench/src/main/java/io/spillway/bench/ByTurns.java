@@ -7,21 +7,21 @@ import java.util.List;
 
 import io.spillway.bench.Measurement.Figure;
 
-/** Two loads that take turns, so that whatever else the machine does meets both. */
+/** Alternates two loads, so that background noise affects both equally. */
 record ByTurns(Side usual, Side other) {
-    /** One of the two. Each operation has a number of its own, over all turns. */
+    /** One of the two loads. Its operation numbers continue across iterations. */
     record Side(Load load, Load.Clients clients) {
         private Measurement after(List<Measurement> turns) throws IOException, InterruptedException {
             return load.run(clients.from(turns.stream().mapToLong(turn -> turn.operations() + turn.errors()).sum()));
         }
     }
 
-    /** Runs each so many times, and reports both and how they compare: a median, which one disturbed turn does not change. */
+    /** Runs both loads and reports their median ratio, which one noisy iteration cannot skew. */
     void run(int turns, Report report) throws IOException, InterruptedException {
         List<Measurement> ofUsual = new ArrayList<>();
         List<Measurement> ofOther = new ArrayList<>();
         for (int turn = 0; turn < turns; turn++) {
-            // What one leaves to be done falls on the other, so they also change places.
+            // One load's deferred work slows the next, so the order alternates too.
             if (turn % 2 == 0) {
                 ofUsual.add(usual.after(ofUsual));
                 ofOther.add(other.after(ofOther));

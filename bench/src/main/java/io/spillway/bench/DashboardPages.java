@@ -21,7 +21,7 @@ record DashboardPages(Bed bed, long objects) implements Scenario {
             "/work",
             "/nodes", "/alerts", "/settings");
     private static final int TURNS = 11;
-    /** For the start's chores, and for the scans that the first visit begins. */
+    /** Allows startup tasks, and the scans triggered by the first visit, to finish. */
     private static final Duration SETTLE = Duration.ofSeconds(30);
 
     @Override

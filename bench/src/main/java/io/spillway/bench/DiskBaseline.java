@@ -27,7 +27,10 @@ record DiskBaseline(Path folder) {
         });
     }
 
-    /** The system copies them itself, as for {@code cp}. One sync for each and no new name: on ext4 and XFS, repair needs no more syncs. */
+    /**
+     * Copies files in the kernel, as {@code cp} does, with one fsync each and no rename. Repair needs no more on ext4
+     * and XFS.
+     */
     Load.Client copies(List<Path> files) throws IOException {
         return inOwnFolder((own, number) -> forced(own.resolve(String.valueOf(number)), number, (_, file) -> {
             try (FileChannel from = FileChannel.open(files.get(Math.toIntExact(number)))) {
@@ -39,7 +42,7 @@ record DiskBaseline(Path folder) {
         }));
     }
 
-    /** Writes so many files into one, and removes them. */
+    /** Concatenates groups of {@code each} files, and deletes the originals. */
     Load.Client packs(List<Path> files, int each) throws IOException {
         return client((number, file) -> {
             int first = Math.toIntExact(number) * each;
@@ -60,7 +63,7 @@ record DiskBaseline(Path folder) {
     }
 
     private interface Writing {
-        /** Answers how many bytes it wrote. */
+        /** Returns the number of bytes written. */
         long into(Path own, long number) throws IOException;
     }
 

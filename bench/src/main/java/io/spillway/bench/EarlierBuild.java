@@ -13,11 +13,11 @@ record EarlierBuild(Bed bed, Launcher earlier) implements Scenario {
     private static final int TURNS = 8;
     private static final Duration TURN = Duration.ofSeconds(2);
     private static final int STARTS = 4;
-    /** The chores of the first minute have run by then. */
+    /** The first minute's background tasks have finished after this time. */
     private static final Duration AT_REST = Duration.ofSeconds(85);
     private static final String THEN = "earlier build";
     private static final String NOW = "this build";
-    /** Objects to read, for each client: each turn of PUT has written one at least. */
+    /** Each PUT iteration has written at least one object per client. */
     private static final int TO_A_CLIENT = TURNS;
 
     @Override

@@ -72,7 +72,7 @@ record FileSystems(Bed bed, long files) implements Scenario {
 
     private static void time(String what, List<FuseClient> clients, Report report, Operation operation)
             throws IOException, InterruptedException {
-        // What one client leaves to be done falls on the next, so their order varies.
+        // One client's deferred work slows the next, so their order varies.
         Collections.shuffle(clients);
         for (FuseClient client : clients) {
             long begin = System.nanoTime();

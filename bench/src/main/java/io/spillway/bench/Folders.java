@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Trees of files: how large they are, and their removal. */
 final class Folders {
-    /** Of small files the names are many, and the bytes few. */
+    /** Files up to this size are numerous but take little space. */
     private static final int SMALL = 64 << 10;
 
     private Folders() {}
@@ -63,7 +63,7 @@ final class Folders {
         });
     }
 
-    /** Bytes of the regular files that are wanted. */
+    /** Returns the total size of the matching regular files. */
     static long bytes(Path folder, Predicate<Path> wanted) throws IOException {
         long sum = 0;
         try (Stream<Path> tree = Files.walk(folder)) {
@@ -74,7 +74,7 @@ final class Folders {
         return sum;
     }
 
-    /** The chunk files of a volume, which may go meanwhile. */
+    /** Lists a volume's chunk files, which may be deleted concurrently. */
     static List<Path> chunks(Path volume) throws IOException {
         List<Path> chunks = new ArrayList<>();
         try (DirectoryStream<Path> folders = Files.newDirectoryStream(volume.resolve("chunks"))) {

@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The shell launcher of the packaged appliance, with what it is told about memory.
+ * The appliance's shell launcher with its memory settings.
  *
  * @param script {@code ./spillway}
  * @param profile {@code small} or {@code normal}
- * @param javaOptions for Java, after those of the profile
+ * @param javaOptions JVM options appended to the profile's
  */
 record Launcher(Path script, String profile, String javaOptions) {
     /** What the launcher gives Java on a machine of 2 GiB, so that figures of larger machines compare with others. */
@@ -21,7 +21,7 @@ record Launcher(Path script, String profile, String javaOptions) {
         return new Launcher(script, "normal", javaOptions);
     }
 
-    /** The same on a machine of less memory: a heap of 128 MiB. */
+    /** Returns a launcher for the small profile, with a 128 MiB heap. */
     Launcher small() {
         return new Launcher(script, "small", "");
     }
@@ -43,7 +43,7 @@ record Launcher(Path script, String profile, String javaOptions) {
         return builder;
     }
 
-    /** Runs a client's command to its end and answers what it printed. */
+    /** Runs a CLI command and returns its output. */
     String run(List<String> arguments) throws IOException, InterruptedException {
         Process process = command(arguments).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));

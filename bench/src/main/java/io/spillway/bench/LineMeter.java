@@ -17,7 +17,10 @@ import io.spillway.bench.LineOptions.Workload;
 import io.spillway.bench.Measurement.Figure;
 import io.spillway.bench.cloud.LongLine;
 
-/** Measures the rows of one load. The line is long only during a row, so set-up and verification are fast. */
+/**
+ * Measures the transfers of one workload. The simulated WAN is slow only during a measurement, so setup and
+ * verification are fast.
+ */
 final class LineMeter {
     static final List<String> COLUMNS = List.of("MiB/s", "% of line", "x rclone", "x local", "s", "first byte ms",
             "requests", "new connections", "MiB moved", "MiB up", "MiB down", "CPU s", "peak MiB", "% machine busy");

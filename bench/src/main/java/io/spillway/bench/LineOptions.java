@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 
 /** What the part {@code line} measures, and across which line. */
 final class LineOptions {
-    /** In the order in which they run. */
+    /** The measured transfers, in execution order. */
     enum Row {
         UPLOAD("rclone upload"), DOWNLOAD("rclone download"), LOCAL("local GET"), TIER("tier out"), GET(
                 "GETs in turn"), RANGES("ranges in order"), MOUNT("reads through the mount"), REPEAT(
@@ -50,9 +50,9 @@ final class LineOptions {
     Set<Row> rows = EnumSet.allOf(Row.class);
     @Option(names = "--loads", split = ",", defaultValue = "LARGE,MEDIUM,SMALL", description = "for the part LINE: some of ${COMPLETION-CANDIDATES}; default: ${DEFAULT-VALUE}")
     List<Workload> loads = List.of();
-    @Option(names = "--size", defaultValue = "2GiB", description = "for the part LINE: of a load; SMALL, B2 and AZURE take a quarter; default: ${DEFAULT-VALUE}")
+    @Option(names = "--size", defaultValue = "2GiB", description = "for the part LINE: size of a load; SMALL, B2 and AZURE take a quarter; default: ${DEFAULT-VALUE}")
     Size size = new Size(0);
-    @Option(names = "--read-seconds", defaultValue = "30", description = "for the part LINE: after which a client starts no further read; default: ${DEFAULT-VALUE}")
+    @Option(names = "--read-seconds", defaultValue = "30", description = "for the part LINE: time limit for starting reads; default: ${DEFAULT-VALUE}")
     int readSeconds;
     @Option(names = "--set", description = "for the part LINE: KEY=VALUE for the appliance's configuration; may be repeated")
     List<String> settings = new ArrayList<>();

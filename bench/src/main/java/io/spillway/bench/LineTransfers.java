@@ -17,7 +17,7 @@ import io.spillway.bench.cloud.Azurite;
 import io.spillway.bench.cloud.B2Simulator;
 import io.spillway.bench.cloud.LongLine;
 
-/** Everything that moves bytes across a long line, beside rclone. Each load gets fresh servers. */
+/** Compares every kind of transfer with rclone across a simulated WAN. Each workload gets fresh servers. */
 record LineTransfers(Bed bed, LineOptions options, Path minio, Path rclone,
         Optional<Path> profiler) implements Scenario {
     private static final List<String> TUNED = List.of("--transfers", "64", "--checkers", "64",

@@ -14,11 +14,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Runs one kind of operation from several clients until so many are done or the time is over, whichever is first.
+ * Runs one kind of operation from several clients, up to a count or a time limit.
  *
- * @param count of operations, numbered from 0
- * @param serverPid of the process whose CPU and memory are measured beside it
- * @param pause of each client between two operations, so that they do not fill the server
+ * @param count the maximum number of operations, numbered from 0
+ * @param serverPid the process whose CPU and memory are measured
+ * @param pause each client's delay between operations, to avoid saturating the server
  */
 record Load(String what, int clients, long count, Duration time, OptionalLong serverPid, Duration pause) {
     Load(String what, int clients, long count, Duration time, OptionalLong serverPid) {
@@ -27,7 +27,7 @@ record Load(String what, int clients, long count, Duration time, OptionalLong se
 
     /** A client of the load, made and used by one thread. */
     interface Client extends AutoCloseable {
-        /** Does operation {@code number} and answers how many bytes it moved; may be called again after a failure. */
+        /** Runs operation {@code number} and returns the bytes transferred. It may be called again after a failure. */
         long run(long number) throws IOException;
 
         @Override
@@ -38,7 +38,7 @@ record Load(String what, int clients, long count, Duration time, OptionalLong se
     interface Clients {
         Client open() throws IOException;
 
-        /** Clients whose operations have numbers from there on. */
+        /** Returns clients whose operation numbers start at {@code first}. */
         default Clients from(long first) {
             return () -> {
                 Client client = open();
@@ -57,7 +57,7 @@ record Load(String what, int clients, long count, Duration time, OptionalLong se
         }
     }
 
-    /** More failures than this are not load any more: the run ends. */
+    /** A client stops once it exceeds this many errors. */
     private static final int MOST_ERRORS = 100;
 
     private record Share(long operations, long bytes, long errors, Latencies latencies) {}

@@ -27,15 +27,15 @@ final class LoadCommand implements Callable<Integer> {
     private String bucket = "";
     @Option(names = "--create-bucket", description = "make the bucket first")
     private boolean createBucket;
-    @Option(names = "--size", defaultValue = "4KiB", description = "of an object; default: ${DEFAULT-VALUE}")
+    @Option(names = "--size", defaultValue = "4KiB", description = "object size; default: ${DEFAULT-VALUE}")
     private Size size = new Size(0);
-    @Option(names = "--count", defaultValue = "100000", description = "most operations; default: ${DEFAULT-VALUE}")
+    @Option(names = "--count", defaultValue = "100000", description = "maximum number of operations; default: ${DEFAULT-VALUE}")
     private long count;
     @Option(names = "--stored", description = "with get and list: how many objects were put; default: --count")
     private long stored;
     @Option(names = "--concurrency", defaultValue = "16", description = "clients; default: ${DEFAULT-VALUE}")
     private int concurrency;
-    @Option(names = "--seconds", defaultValue = "10", description = "most time; default: ${DEFAULT-VALUE}")
+    @Option(names = "--seconds", defaultValue = "10", description = "time limit; default: ${DEFAULT-VALUE}")
     private int seconds;
     @Option(names = "--pid", description = "the server's process, to measure its CPU and memory")
     private long pid;

@@ -13,16 +13,15 @@ import java.util.stream.Stream;
 import io.spillway.cluster.chunk.CachedPages;
 
 /**
- * How fast three nodes make the copies of a lost volume anew, beside how fast the plain disk copies the same files. The first tens of
- * thousands of copies are slow, until Java has compiled their code. So two volumes are drained by turns before, and each turn is
- * reported too.
+ * Compares how fast three nodes rebuild a lost volume with a plain copy of its files. Two volumes are first drained
+ * alternately to warm up the JIT compiler, and each drain is reported too.
  *
- * @param objects with a copy on the volume; as many bytes are measured in large ones
+ * @param objects the number of small objects on the volume; a second run has the same bytes in large objects
  */
 record LostVolume(Bed bed, long objects) implements Scenario {
     private static final Size SMALL = Size.parse("256KiB");
     private static final Size LARGE = Size.parse("4MiB");
-    /** As many copies as a node makes at a time. */
+    /** This matches a node's repair concurrency. */
     private static final int COPIES_AT_ONCE = 16;
     private static final int DRAINS = 4;
     /** After a drain. For a minute after many files were removed, ext4 without a journal is slow to make new ones. */
@@ -32,7 +31,7 @@ record LostVolume(Bed bed, long objects) implements Scenario {
             .compile("\"volume\" ?: ?\"([^\"]+)\", ?\"node\" ?: ?\"[^\"]+\", ?\"folder\" ?: ?\"([^\"]+)\"");
     private static final Pattern WHOLE = Pattern.compile(
             "\"running\" ?: ?false.*\"waiting\" ?: ?0,.*\"single\" ?: ?0,");
-    /** Looking must not take the cores from the nodes. */
+    /** Polling must not take CPU from the nodes. */
     private static final Duration LOOK_EVERY = Duration.ofMillis(500);
 
     @Override
@@ -58,7 +57,7 @@ record LostVolume(Bed bed, long objects) implements Scenario {
                 Measurement before = copyPlainly(lost.subList(0, lost.size() / 2), size, folder);
                 Measurement repair = replace(nodes, volumes, gone, size, "anew after the loss of a volume", "lost",
                         "--yes");
-                await("the appliance still misses copies",
+                await("replicas are still missing",
                         () -> WHOLE.matcher(nodes.spillway("cluster", "status", "--json")).find());
                 Measurement after = copyPlainly(lost.subList(lost.size() / 2, lost.size()), size, folder);
                 System.out.println("before the repair, " + before.inWords() + "\nafter it, " + after.inWords());
@@ -84,7 +83,7 @@ record LostVolume(Bed bed, long objects) implements Scenario {
                 .map(found -> new Volume(found.group(1), Path.of(found.group(2)))).toList();
     }
 
-    /** From the answer to the operator's command until the last copy of a volume is on another one. */
+    /** Measures from the command's return until the volume's last replica exists elsewhere. */
     private static Measurement replace(Nodes nodes, List<Volume> volumes, Volume going, Size size, String how,
             String... command) throws IOException, InterruptedException {
         List<Volume> others = volumes.stream().filter(volume -> !volume.equals(going)).toList();
@@ -98,7 +97,7 @@ record LostVolume(Bed bed, long objects) implements Scenario {
             if (took > LONGEST.toNanos()) {
                 throw new IOException("after %s, %d copies are missing".formatted(LONGEST, missing));
             }
-            // Each look lists all files on the nodes' cores. So it waits for half of the time that seems to be left.
+            // Each poll lists all files and costs CPU, so wait for half of the estimated remaining time.
             long half = Math.min(took, took * missing / Math.max(1, needed - missing) / 2);
             TimeUnit.NANOSECONDS.sleep(Math.max(LOOK_EVERY.toNanos(), half));
         }

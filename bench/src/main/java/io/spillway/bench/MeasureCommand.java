@@ -22,7 +22,7 @@ final class MeasureCommand implements Callable<Integer> {
     enum Part {
         /** PUT and GET at three sizes, each PUT beside the plain disk. */
         SIZES,
-        /** The same beside an earlier build; only if asked for. */
+        /** PUT and GET compared with an earlier build; only on request. */
         EARLIER,
         /** The dashboard over a million objects; only if asked for. */
         PAGES,
@@ -36,7 +36,7 @@ final class MeasureCommand implements Callable<Integer> {
         LARGE,
         /** Start and memory of an appliance at rest. */
         IDLE,
-        /** What clients notice of a move. */
+        /** The effect of tiering on client latency. */
         USERS,
         /** Transfers across a long line, beside rclone; only if asked for. */
         LINE,
@@ -50,7 +50,7 @@ final class MeasureCommand implements Callable<Integer> {
         ARCHIVE,
         /** Very many buckets; only if asked for. */
         BUCKETS,
-        /** A second site that follows, and takes over; only if asked for. */
+        /** Site replication and failover; only on request. */
         SITES,
         /** Three nodes beside one, and the loss of one of them; only if asked for. */
         NODES,
@@ -58,7 +58,7 @@ final class MeasureCommand implements Callable<Integer> {
         SCALE,
         /** PUT and GET against MinIO; only if asked for. */
         MINIO,
-        /** How fast the copies of a lost volume are made anew; only if asked for. */
+        /** The rebuild rate after the loss of a volume; only on request. */
         REPAIR,
         /** The plan of an import with 1 ms added to each file-system call. */
         IMPORT_WALK,
@@ -68,13 +68,13 @@ final class MeasureCommand implements Callable<Integer> {
         SOAK
     }
 
-    @Option(names = "--launcher", required = true, description = "the appliance's own: ./spillway")
+    @Option(names = "--launcher", required = true, description = "the appliance's launcher: ./spillway")
     private Path launcher = Path.of("");
     @Option(names = "--work", required = true, description = "a folder on the disk to measure; what is made there is removed")
     private Path work = Path.of("");
     @Option(names = "--report", required = true, description = "the files to write, without .md and .csv")
     private Path report = Path.of("");
-    @Option(names = "--command", defaultValue = "bench measure", description = "what the report says it was made by")
+    @Option(names = "--command", defaultValue = "bench measure", description = "the command line to quote in the report")
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
@@ -88,7 +88,7 @@ final class MeasureCommand implements Callable<Integer> {
     private Set<Protection.Row> protectRows = EnumSet.allOf(Protection.Row.class);
     @Option(names = "--protect-objects", split = ",", defaultValue = "1000000,10000", description = "for the part PROTECT: the sizes of its buckets; default: ${DEFAULT-VALUE}")
     private List<Long> protectObjects = List.of();
-    @Option(names = "--protect-seconds", defaultValue = "120", description = "for the part PROTECT: of the rows POINT and ROUNDS; default: ${DEFAULT-VALUE}")
+    @Option(names = "--protect-seconds", defaultValue = "120", description = "for the part PROTECT: duration of the rows POINT and ROUNDS; default: ${DEFAULT-VALUE}")
     private int protectSeconds;
     @Option(names = "--earlier", description = "for the part EARLIER: ./spillway of a checkout that was built")
     private Optional<Path> earlier = Optional.empty();
@@ -111,9 +111,9 @@ final class MeasureCommand implements Callable<Integer> {
     private int rounds;
     @Option(names = "--buckets", defaultValue = "100000", description = "for the part BUCKETS; default: ${DEFAULT-VALUE}")
     private int buckets;
-    @Option(names = "--seconds", defaultValue = "10", description = "of each load of sizes, and of each quiet time of users; default: ${DEFAULT-VALUE}")
+    @Option(names = "--seconds", defaultValue = "10", description = "duration of each load in SIZES and each quiet period in USERS; default: ${DEFAULT-VALUE}")
     private int seconds;
-    @Option(names = "--objects", description = "in the one container; default: 100000 for MANY and SITES, 20000 for REPAIR, 1000000 for SOAK, 10000000 for POLICY, HUGE and ARCHIVE")
+    @Option(names = "--objects", description = "number of objects; default: 100000 for MANY and SITES, 20000 for REPAIR, 1000000 for SOAK, 10000000 for POLICY, HUGE and ARCHIVE")
     private Optional<Long> objects = Optional.empty();
     @Option(names = "--large", defaultValue = "5GiB", description = "the large object; default: ${DEFAULT-VALUE}")
     private Size large = new Size(0);
@@ -121,15 +121,15 @@ final class MeasureCommand implements Callable<Integer> {
     private Optional<Long> moved = Optional.empty();
     @Option(names = "--warm-up", defaultValue = "180", description = "seconds of small requests before anything is measured; default: ${DEFAULT-VALUE}")
     private int warmUp;
-    @Option(names = "--minutes", defaultValue = "150", description = "after which it gives up; default: ${DEFAULT-VALUE}")
+    @Option(names = "--minutes", defaultValue = "150", description = "timeout of the whole run; default: ${DEFAULT-VALUE}")
     private int minutes;
-    @Option(names = "--java-options", defaultValue = Launcher.AS_ON_2_GIB, description = "of the appliance in profile normal; default: ${DEFAULT-VALUE}")
+    @Option(names = "--java-options", defaultValue = Launcher.AS_ON_2_GIB, description = "JVM options of the appliance in profile normal; default: ${DEFAULT-VALUE}")
     private String javaOptions = "";
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (parts.contains(Part.EARLIER) && earlier.filter(Files::isRegularFile).isEmpty()) {
-            System.err.println(earlier.map(named -> named + " is no file. ").orElse("")
+            System.err.println(earlier.map(named -> named + " is not a file. ").orElse("")
                     + "The part earlier needs the launcher of the other build; name it by --earlier DIR/spillway");
             return 2;
         }
@@ -159,7 +159,7 @@ final class MeasureCommand implements Callable<Integer> {
                 for (int round = 1; round <= rounds; round++) {
                     System.out.println("round " + round + " of " + rounds + ": " + part);
                     scenario(part, bed).round(table);
-                    // After each, so that what was measured outlives what was not.
+                    // Write after each round, so that results survive a later failure.
                     write(table, notes);
                 }
             }
@@ -213,9 +213,9 @@ final class MeasureCommand implements Callable<Integer> {
                 "every byte of every GET is compared with what was put");
     }
 
-    /** The end of a run that hangs: a server that never answers must not keep the machine. */
+    /** Ends a hung run, so that an unresponsive server cannot occupy the machine. */
     private static final class Deadline {
-        /** As coreutils' {@code timeout} has it. */
+        /** The exit code that coreutils' {@code timeout} uses. */
         private static final int TIMED_OUT = 124;
 
         private Deadline() {}
@@ -229,14 +229,14 @@ final class MeasureCommand implements Callable<Integer> {
                     return;
                 }
                 System.err
-                        .println("given up after " + time.toMinutes()
+                        .println("timed out after " + time.toMinutes()
                                 + " minutes; raise --minutes if it was not hanging");
                 System.exit(TIMED_OUT);
             });
         }
     }
 
-    /** What the figures depend on, in a line. */
+    /** Describes the hardware and system software in one line. */
     private static final class Machine {
         private Machine() {}
 

@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What a load did.
+ * The result of a load.
  *
- * @param latencies of single operations; none where only the whole is known
- * @param server what the server used meanwhile; the peak is that of this load
+ * @param latencies the latencies of single operations; empty if only the total is known
+ * @param server the server's resource usage and peak during this load
  */
 record Measurement(String what, long operations, long bytes, double seconds, long errors, Latencies latencies,
         Optional<ProcessUsage> server) {
@@ -21,7 +21,7 @@ record Measurement(String what, long operations, long bytes, double seconds, lon
         return bytes / seconds / (1 << 20);
     }
 
-    /** Both as one, of the same load. */
+    /** Combines two measurements of the same load. */
     Measurement and(Measurement other) {
         Latencies both = new Latencies();
         both.add(latencies);
@@ -30,7 +30,7 @@ record Measurement(String what, long operations, long bytes, double seconds, lon
                 errors + other.errors, both, server.flatMap(own -> other.server.map(own::and)));
     }
 
-    /** All that can be said, in the order of the report's columns. */
+    /** Returns all figures in the order of the report's columns. */
     List<Figure> figures() {
         List<Figure> figures = new ArrayList<>(List.of(new Figure(what, "operations/s", perSecond())));
         if (bytes > 0) {
@@ -65,7 +65,7 @@ record Measurement(String what, long operations, long bytes, double seconds, lon
             return what + ": " + form(value) + " " + unit;
         }
 
-        /** With as many digits as it deserves. */
+        /** Formats a value with a precision that suits its magnitude. */
         static String form(double value) {
             int decimals = value == Math.rint(value) || value >= 100
                     ? 0

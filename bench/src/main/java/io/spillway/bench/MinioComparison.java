@@ -24,7 +24,7 @@ record MinioComparison(Bed bed, Path program, int nodes, Optional<String> policy
     private static final int TURNS = 3;
     /** Ends a PUT load early, so that a round fits 45 GiB of disk. */
     private static final long MOST_BYTES = 1L << 30;
-    /** Until the other nodes have marked a stopped node as down. */
+    /** The time that the other nodes need to mark a stopped node as down. */
     private static final Duration DETECTION = Duration.ofSeconds(10);
 
     private record Workload(Size size, int clients) {

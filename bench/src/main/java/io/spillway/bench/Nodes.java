@@ -18,7 +18,7 @@ final class Nodes implements AutoCloseable {
     private final Launcher launcher;
     private final List<Node> nodes = new ArrayList<>();
 
-    /** @param port where others reach it */
+    /** @param port the node's cluster port */
     record Node(Appliance appliance, int port) {}
 
     Nodes(Launcher launcher) {
@@ -60,7 +60,7 @@ final class Nodes implements AutoCloseable {
             try (ServerSocket one = new ServerSocket(0); ServerSocket _ = new ServerSocket(one.getLocalPort() + 1)) {
                 return one.getLocalPort();
             } catch (IOException | IllegalArgumentException _) {
-                // Another pair, then.
+                // Try another pair of ports.
             }
         }
     }
@@ -78,19 +78,19 @@ final class Nodes implements AutoCloseable {
         return nodes.stream().filter(node -> node.port() == port).findFirst().orElseThrow();
     }
 
-    /** Asks the first node, and answers on one line. */
+    /** Runs a command on the first node, and returns its output as one line. */
     String spillway(String... words) throws IOException, InterruptedException {
         List<String> all = new ArrayList<>(List.of(words));
         all.addAll(List.of("--data", first().appliance().data().toString()));
         return launcher.run(all).replaceAll("\\s+", " ");
     }
 
-    /** Asks the first node for something. */
+    /** Runs a command on the first node, and finds the pattern in its output. */
     Matcher found(Pattern pattern, String... words) throws IOException, InterruptedException {
         String answer = spillway(words);
         Matcher matcher = pattern.matcher(answer);
         if (!matcher.find()) {
-            throw new IOException("the appliance has answered without " + pattern + ": " + answer);
+            throw new IOException("the appliance's output does not match " + pattern + ": " + answer);
         }
         return matcher;
     }

@@ -43,7 +43,7 @@ record Overhead(double databases, double others, double disk) {
                 .redirectError(ProcessBuilder.Redirect.INHERIT).start();
         String answer = new String(du.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (du.waitFor() != 0) {
-            throw new IOException("du -sB1 " + data + " failed; what it said is above");
+            throw new IOException("du -sB1 " + data + " failed; see its output above");
         }
         return Long.parseLong(answer.split("\\s", 2)[0]);
     }

@@ -35,18 +35,18 @@ record ProcessUsage(double cpuSeconds, long residentBytes, long peakBytes) {
             try {
                 last = last.and(of(process.pid()).since(last));
             } catch (IOException _) {
-                // It has just ended.
+                // The process has just exited.
             }
         }
         return last;
     }
 
-    /** What was used since then, with the memory of now. */
+    /** Returns the CPU time since an earlier sample, with the current memory. */
     ProcessUsage since(ProcessUsage before) {
         return new ProcessUsage(cpuSeconds - before.cpuSeconds, residentBytes, peakBytes);
     }
 
-    /** Both stretches of time as one, of which the other was later. */
+    /** Adds the usage of a later interval. */
     ProcessUsage and(ProcessUsage other) {
         return new ProcessUsage(cpuSeconds + other.cpuSeconds, other.residentBytes,
                 Math.max(peakBytes, other.peakBytes));

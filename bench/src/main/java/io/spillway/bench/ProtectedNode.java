@@ -39,7 +39,7 @@ record ProtectedNode(Bed bed, Appliance appliance) implements AutoCloseable {
                 Stream.concat(Stream.of("target", "add", TARGET, "--encryption", "on", "--json"), place.stream())
                         .toArray(String[]::new));
         protect("target: %s, every: %ds, history: 7d".formatted(TARGET, EVERY.toSeconds()));
-        // Each answer counts what waits, so it is not asked for often.
+        // Each status request counts the backlog, so poll rarely.
         awaitCurrent(Duration.ofSeconds(2));
         return field("recoveryKey", added);
     }

@@ -23,10 +23,11 @@ import io.spillway.bench.Measurement.Figure;
 import io.spillway.bench.cloud.LongLine;
 
 /**
- * What history and continuous protection cost, and how fast the ways back are. The target is a MinIO across the long line.
+ * Measures the cost of history and protection, and the speed of rollback and restore. The target is MinIO across a
+ * simulated WAN.
  *
- * @param sizes the objects of the buckets that are compared
- * @param time of the rows {@code POINT} and {@code ROUNDS}
+ * @param sizes the object counts of the compared buckets
+ * @param time the duration of the rows {@code POINT} and {@code ROUNDS}
  */
 record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List<Long> sizes,
         Duration time) implements Scenario {
@@ -102,7 +103,7 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
 
     private static void complete(Measurement load) throws IOException {
         if (load.errors() > 0) {
-            throw new IOException(load.what() + " met errors; they are above");
+            throw new IOException(load.what() + " failed; see the errors above");
         }
     }
 

@@ -9,8 +9,8 @@ import io.spillway.bench.Measurement.Figure;
 import io.spillway.bench.policy.PolicyPasses;
 
 /**
- * A policy that looks at a large bucket, first at all of it and then at what has come of age, with a heap of 64 MiB; and its
- * bill, with a heap of 256 MiB.
+ * Measures full and incremental policy passes over a large bucket with a 64 MiB heap, and its cost estimate with a 256
+ * MiB heap.
  */
 record RepeatedPass(Bed bed, long objects) implements Scenario {
     @Override
@@ -37,7 +37,7 @@ record RepeatedPass(Bed bed, long objects) implements Scenario {
         }
         if (process.waitFor() != 0) {
             throw new IOException("the passes of the policy ended with " + process.exitValue()
-                    + "; what they said is above");
+                    + "; see the output above");
         }
     }
 }

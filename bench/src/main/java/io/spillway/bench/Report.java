@@ -38,7 +38,7 @@ final class Report {
         measurement.figures().forEach(figure -> keep(loads, figure));
     }
 
-    /** A load and, measured beside it, the plain disk under the same bytes. */
+    /** Adds a load together with its raw disk baseline. */
     void add(Measurement measurement, Measurement disk) {
         add(disk);
         add(measurement);
@@ -71,7 +71,7 @@ final class Report {
         rows.computeIfAbsent(new Subject(figure.what(), figure.unit()), _ -> new ArrayList<>()).add(figure.value());
     }
 
-    /** Of all loads, checks and rounds. */
+    /** Returns the errors of all loads and rounds, plus the missed checks. */
     long errors() {
         return misses + (long) loads.entrySet().stream().filter(row -> row.getKey().unit().equals("errors"))
                 .flatMap(row -> row.getValue().stream()).mapToDouble(Double::doubleValue).sum();

@@ -33,9 +33,9 @@ final class RequestSigner {
     }
 
     /**
-     * The head of a request: request line and headers, up to and with the empty line.
+     * Returns the signed request line and headers, including the empty line.
      *
-     * @param more header lines, each with its line end. One of Spillway's own has to be signed, and is the only one then
+     * @param more extra header lines with their line ends; a Spillway header is signed, and must be the only one
      */
     byte[] head(String method, String path, String query, long contentLength, String more) {
         String own = more.startsWith(OWN) ? more.strip() : "";

@@ -18,7 +18,7 @@ import java.util.Optional;
 final class S3Connection implements AutoCloseable {
     /** A piece of a large body that stays in a nearby cache until it is compared: memory is shared with the server. */
     private static final int BUFFER = 128 << 10;
-    /** As soon as so much of a request is gathered, it is sent with one call of the system: a small one whole. */
+    /** Request bytes are gathered up to this size for one system call. */
     private static final int AT_ONCE = 256 << 10;
     /** Enough for the code and the message. */
     private static final int MOST_OF_AN_ERROR = 500;
@@ -29,9 +29,9 @@ final class S3Connection implements AutoCloseable {
     private Optional<SocketChannel> channel = Optional.empty();
 
     /**
-     * What came back, but for its body, which has been read.
+     * A response whose body has been consumed.
      *
-     * @param error the beginning of the body of an answer that is no success; such a body goes to no sink
+     * @param error the start of an error response's body, which is not passed to the sink
      */
     record Answer(int status, long length, String error) {}
 
@@ -110,7 +110,7 @@ final class S3Connection implements AutoCloseable {
         return send("DELETE", path, "", "", (_, _) -> {});
     }
 
-    /** The first bytes of an object, up to so many. */
+    /** Reads the first {@code length} bytes of an object. */
     Answer getBeginning(String path, long length, Sink sink) throws IOException {
         return getRange(path, 0, length, sink);
     }

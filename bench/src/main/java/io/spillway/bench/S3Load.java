@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 /** The operations of the load on one bucket of an S3 endpoint. Objects are named by number, in order. */
 record S3Load(URI endpoint, Credentials credentials, String bucket) {
     private static final Pattern NEXT = Pattern.compile("<NextContinuationToken>([^<]*)</NextContinuationToken>");
-    /** Short beside what is measured, and long enough that the questions are no load. */
+    /** The interval is short relative to the measured times, but adds no noticeable load. */
     private static final Duration POLL = Duration.ofMillis(20);
     private static final Duration ARRIVAL = Duration.ofMinutes(2);
     private static final Pattern KEY = Pattern.compile("<Key>");
@@ -56,7 +56,7 @@ record S3Load(URI endpoint, Credentials credentials, String bucket) {
         return puts(body, Long.MAX_VALUE);
     }
 
-    /** After so many keys, the first one is written again. */
+    /** Returns a PUT client that cycles through {@code keys} keys. */
     Load.Client puts(Body body, long keys) {
         return puts(connect(), 200, body, keys);
     }
@@ -145,7 +145,7 @@ record S3Load(URI endpoint, Credentials credentials, String bucket) {
         });
     }
 
-    /** Each operation lists 1,000 keys from a random one of so many on. */
+    /** Each operation lists 1,000 keys from a random starting key. */
     Load.Client pages(long keys) {
         S3Connection connection = connect();
         return client(connection, _ -> {
@@ -165,7 +165,7 @@ record S3Load(URI endpoint, Credentials credentials, String bucket) {
         });
     }
 
-    /** Each operation deletes the object whose number its own gives. */
+    /** Each operation deletes the object that its number maps to. */
     Load.Client deletes(LongUnaryOperator object) {
         S3Connection connection = connect();
         return client(connection, number -> {
@@ -209,12 +209,12 @@ record S3Load(URI endpoint, Credentials credentials, String bucket) {
         }
     }
 
-    /** The same bucket at another place that knows the same credentials. */
+    /** Returns this bucket at another endpoint with the same credentials. */
     S3Load at(URI other) {
         return new S3Load(other, credentials, bucket);
     }
 
-    /** Puts an object, and then asks for it at another place until it is there. */
+    /** Each operation puts an object, and polls another site until it arrives. */
     Load.Client arrivals(S3Load there, Body body) {
         S3Connection here = connect();
         S3Connection other = there.connect();

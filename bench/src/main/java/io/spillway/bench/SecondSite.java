@@ -20,11 +20,11 @@ import java.util.regex.Pattern;
 import io.spillway.bench.Measurement.Figure;
 
 /**
- * A second site that follows, on this machine too: how soon it has what clients put, how fast it gets what was there before, beside
- * the tools that people copy buckets with, and how soon it takes writes once the first one was killed.
+ * Measures replication lag, the initial sync against common copy tools, and failover time, with both sites on this
+ * machine.
  *
- * @param small objects that were there before
- * @param large the same of 64 MiB
+ * @param small the number of existing 4 KiB objects
+ * @param large the number of existing 64 MiB objects
  */
 record SecondSite(Bed bed, long small, long large) implements Scenario {
     private static final Size SMALL = Size.parse("4KiB");
@@ -120,7 +120,7 @@ record SecondSite(Bed bed, long small, long large) implements Scenario {
                 new Latencies(), Optional.empty());
     }
 
-    /** How long nobody takes writes after a kill, if somebody types the command at once, and again until it is done. */
+    /** Measures the write outage after a kill, with promotion retried from the first moment. */
     private void lose(Sites sites, Report report) throws IOException, InterruptedException {
         S3Load there = sites.first().load("lag").at(sites.second().endpoint());
         long killed = System.nanoTime();
@@ -141,7 +141,7 @@ record SecondSite(Bed bed, long small, long large) implements Scenario {
                 (System.nanoTime() - killed) / 1e9));
     }
 
-    /** What people copy buckets with; it is left out where it is not installed. */
+    /** A bucket copy tool, which is skipped if it is not installed. */
     private enum CopyTool {
         RCLONE("rclone") {
             @Override
@@ -186,14 +186,14 @@ record SecondSite(Bed bed, long small, long large) implements Scenario {
 
         abstract List<String> command(S3Load from, S3Load to, Path folder);
 
-        /** How the environment tells the program of a place. */
+        /** Returns the environment variables that define a remote for the tool. */
         abstract Map<String, String> remote(String name, S3Load place);
 
-        /** Answers whether the program is there. */
+        /** Copies the bucket, or returns false if the tool is not installed. */
         boolean copy(S3Load from, S3Load to, Path folder) throws IOException, InterruptedException {
             ProcessBuilder builder = new ProcessBuilder(command(from, to, folder))
                     .redirectOutput(folder.resolve(program + ".log").toFile()).redirectErrorStream(true);
-            // What the user has set for AWS is not for these places.
+            // The user's AWS settings must not apply to these endpoints.
             builder.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
             builder.environment().putAll(remote("from", from));
             builder.environment().putAll(remote("to", to));
@@ -208,7 +208,7 @@ record SecondSite(Bed bed, long small, long large) implements Scenario {
             if (process.waitFor() != 0) {
                 List<String> said = Files.readAllLines(folder.resolve(program + ".log"));
                 throw new IOException(program + " ended with " + process.exitValue() + ": "
-                        + (said.isEmpty() ? "it said nothing" : said.getLast()));
+                        + (said.isEmpty() ? "no output" : said.getLast()));
             }
             return true;
         }

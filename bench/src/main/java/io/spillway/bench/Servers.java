@@ -31,7 +31,7 @@ record Servers(String name, List<URI> endpoints, Credentials credentials, List<L
         Measurement result = load.run(() -> client
                 .apply(new S3Load(endpoints.get(next.getAndIncrement() % endpoints.size()), credentials, bucket)));
         if (result.errors() > 0) {
-            throw new IOException(load.what() + " met errors at " + name + "; they are above");
+            throw new IOException(load.what() + " failed at " + name + "; see the errors above");
         }
         return new Measurement(load.what() + ": " + name, result.operations(), result.bytes(), result.seconds(), 0,
                 result.latencies(), Optional.of(usage().since(before)));

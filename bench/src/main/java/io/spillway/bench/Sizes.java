@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * PUT and GET of objects of three sizes. The plain disk writes the same bytes from as many threads for half the time
- * before each PUT and for half of it after: a disk that changes its mind is seen by both.
+ * Measures PUT and GET at three sizes. The raw disk baseline runs half before and half after each PUT load, so that
+ * changes in disk speed affect both.
  */
 record Sizes(Bed bed, Duration time) implements Scenario {
     static final List<Cell> CELLS = List.of(new Cell(Size.parse("4KiB"), 16),
@@ -28,7 +28,7 @@ record Sizes(Bed bed, Duration time) implements Scenario {
             try (Appliance appliance = bed.start(data)) {
                 bed.warmUp(appliance);
                 for (Cell cell : CELLS) {
-                    // Its space is given back behind the GET only, since that would slow down what stands beside it.
+                    // Space is freed only after the GET, because freeing it would slow the measurement.
                     bed.withFolder("disk", disk -> measure(cell, disk, appliance, report));
                 }
             }

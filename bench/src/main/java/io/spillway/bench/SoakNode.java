@@ -22,7 +22,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 record SoakNode(Appliance appliance, Launcher commands, Path folder, SteppedClock clock) implements AutoCloseable {
     static final String BUCKET = "soak";
     private static final Duration POLL = Duration.ofMillis(200);
-    /** Of protection and of local garbage collection. It is skipped, since idle time would hide the time per file. */
+    /**
+     * The interval of protection and local garbage collection. The clock skips it, since idle time would hide the time
+     * per file.
+     */
     private static final Duration INTERVAL = Duration.ofSeconds(10);
     /** Guards against a hang only. */
     private static final Duration TIMEOUT = Duration.ofMinutes(15);

@@ -16,10 +16,7 @@ import java.util.stream.Stream;
 import io.spillway.bench.Measurement.Figure;
 import io.spillway.bench.cloud.S3Fake;
 
-/**
- * The tier of a running appliance, by its command line as an operator has it: a folder as the target and policies that
- * move everything in a bucket.
- */
+/** Drives an appliance's tiering through the CLI, with one target and policies that move a whole bucket. */
 final class Tier {
     static final List<String> AT_ONCE = List.of("tier.release-grace=0s");
     /** Ahead of every release that a run brings about, so that {@code --wait} waits for them too. */
@@ -61,7 +58,6 @@ final class Tier {
         return tier;
     }
 
-    /** The fake of S3 as the target. */
     static Tier toS3(Launcher launcher, Path data, Path folder, S3Fake s3) throws IOException, InterruptedException {
         Path credentials = Files.writeString(folder.resolve("credentials"),
                 "aws_access_key_id = bench%naws_secret_access_key = bench%n".formatted());
@@ -69,7 +65,7 @@ final class Tier {
                 "--endpoint", s3.endpoint().toString(), "--credentials", credentials.toString()));
     }
 
-    /** What any command takes that only asks the appliance something: the start of its virtual machine, mostly. */
+    /** Measures the fixed cost of a CLI command, which is mostly JVM startup. */
     double secondsOfACommand() throws IOException, InterruptedException {
         long begin = System.nanoTime();
         run(List.of("status", "--json"));
@@ -96,13 +92,13 @@ final class Tier {
                 "--limit", "1d", "--json"));
     }
 
-    /** Returns when the policy has been asked to run; the objects move behind it. */
+    /** Starts a policy run without waiting for its moves. */
     void beginToMoveEverything(String bucket) throws IOException, InterruptedException {
         apply(bucket, "");
         begin(bucket);
     }
 
-    /** The same, but none of them may move before {@link #letMove}. */
+    /** Plans all moves, but holds them until {@link #letMove}. */
     void planEverything(String bucket) throws IOException, InterruptedException {
         // Open for a minute that has passed since yesterday, and comes again tomorrow.
         LocalTime hourAgo = LocalTime.now(ZoneOffset.UTC).minusHours(1).truncatedTo(ChronoUnit.MINUTES);

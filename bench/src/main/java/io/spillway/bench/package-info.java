@@ -1,8 +1,9 @@
 /**
- * A load generator for an S3 endpoint and the plain disk baseline that its figures are held against. It shares the
- * machine with the server that it measures, so it does as little as it can: plain HTTP/1.1 over blocking sockets,
- * unsigned payloads, one pattern for all bodies. Nothing of the appliance is used here, only in {@code policy}; it is a
- * client and a parent process.
+ * A load generator for S3 endpoints, with a raw disk baseline. It shares the machine with the server, so it is minimal:
+ * HTTP/1.1 over blocking sockets, unsigned payloads and one body pattern.
+ *
+ * <p>{@code MeasureCommand} runs the scenarios, {@code Load} drives concurrent clients, and {@code Report} writes the
+ * results.
  */
 @NullMarked
 package io.spillway.bench;

@@ -6,15 +6,15 @@ import java.net.URI;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.UnreachableException;
 
-/** The API of the appliance whose pages these are. The appliance implements this. */
+/** Gives the dashboard access to the admin API. The appliance implements this. */
 public interface AdministrationApi {
     /**
-     * A client that shows this token. It is the appliance's to close.
+     * Returns a client that authenticates with the token. The appliance closes it.
      *
-     * @param browser where the person sits who asks for a page; the audit log names it
+     * @param browser the user's address, for the audit log
      */
     AdminClient client(String token, InetAddress browser) throws UnreachableException;
 
-    /** Where the appliance listens, with the port that port 0 became. */
+    /** Returns the admin API's address, with the actual port if port 0 was configured. */
     URI address();
 }

@@ -53,7 +53,7 @@ public class Assets {
             editor.js
             """.lines().toList();
 
-    /** Made when the first page is. */
+    /** Holds the assets' checksum, which is computed when the first page is rendered. */
     private static final class Version {
         private static final String TEXT = make();
 
@@ -64,7 +64,7 @@ public class Assets {
         }
     }
 
-    /** Where a page finds the file. */
+    /** Returns the versioned URL path of an asset. */
     public static String path(String file) {
         return "/assets/" + Version.TEXT + "/" + file;
     }

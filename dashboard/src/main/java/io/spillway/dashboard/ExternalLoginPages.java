@@ -41,14 +41,14 @@ import org.slf4j.LoggerFactory;
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 class ExternalLoginPages {
     private static final Logger LOG = LoggerFactory.getLogger(ExternalLoginPages.class);
-    /** For a password and a second factor. */
+    /** A login may take this long, enough for a password and a second factor. */
     private static final Duration ATTEMPT = Duration.ofMinutes(10);
 
     private final ExternalLogin providers;
     private final Sessions sessions;
     private final PageAccess access;
     private final AdministrationApi api;
-    /** Not that of tokens, so that failures here never block the local login. */
+    /** This throttle is separate from the token login's, so that failures here never block that login. */
     private final LoginBrake brake;
 
     private interface Proof {

@@ -22,11 +22,13 @@ import org.jspecify.annotations.Nullable;
  * bytes will be; what is only expected is pale.
  */
 public record Forecast(BillAnswer bill, Places places) {
-    /** Of the picture, in pixels. */
+    /** The chart's height in pixels. */
     public static final int HEIGHT = 160;
     private static final int WEEKS = 13;
     private static final double COLUMN = 100.0 / (WEEKS + 1);
-    /** A backlog that is higher than the rest by more than this is torn, so that it does not flatten the coming weeks. */
+    /**
+     * A backlog bar that exceeds the others by more than this factor is truncated, so that it does not flatten them.
+     */
     private static final double TORN = 1.5;
 
     /** Bytes of one week for one place. */
@@ -38,7 +40,7 @@ public record Forecast(BillAnswer bill, Places places) {
     /** A month of the bill, with what it costs. */
     public record Month(String until, String cost) {}
 
-    /** In the place of one that the appliance cannot make. */
+    /** Returns a placeholder for a forecast that the appliance could not compute. */
     static Forecast refused(String why, Places places) {
         Line nothing = new Line(null, null, null, null, null, 0, 0, 0, null, 0, List.of(), 0, true, null, null, null,
                 null);
@@ -119,7 +121,7 @@ public record Forecast(BillAnswer bill, Places places) {
         return bill.weeks().stream().filter(week -> week.week() == number).mapToLong(of).sum();
     }
 
-    /** Where the bytes will be; null for here. */
+    /** Returns the destination target, or null for local storage. */
     public static @Nullable String place(Week week) {
         return isBack(week) || week.target().isEmpty() ? null : week.target();
     }
@@ -163,7 +165,7 @@ public record Forecast(BillAnswer bill, Places places) {
         return Words.day(LocalDate.ofInstant(instant, ZoneId.systemDefault()));
     }
 
-    /** The places in the picture, those of bytes that come home first. */
+    /** Returns the chart's destinations, with local storage first as an empty string. */
     public List<String> names() {
         return bill.weeks().stream().filter(week -> !isDeleted(week)).map(Forecast::place)
                 .map(target -> target == null ? "" : target).distinct()
@@ -175,7 +177,7 @@ public record Forecast(BillAnswer bill, Places places) {
         return bill.weeks().stream().anyMatch(week -> week.expected() > 0);
     }
 
-    /** What the picture shows, in a sentence. */
+    /** Summarizes the chart in one sentence. */
     public String sentence() {
         long out = bill.weeks().stream().filter(week -> !isBack(week) && !isDeleted(week)).mapToLong(Week::bytes).sum();
         long deleted = bill.weeks().stream().filter(Forecast::isDeleted).mapToLong(Week::bytes).sum();
@@ -200,7 +202,7 @@ public record Forecast(BillAnswer bill, Places places) {
                 .toList();
     }
 
-    /** What moves to targets, and on the overview what is there already. */
+    /** Returns a month's cost of moved data, plus that of already tiered data on the overview. */
     private double month(int number) {
         return (bill.room() == null ? 0 : standing())
                 + (bill.total().months().isEmpty() ? 0 : bill.total().months().get(number));
@@ -221,7 +223,7 @@ public record Forecast(BillAnswer bill, Places places) {
         return !bill.prices().isEmpty();
     }
 
-    /** What it costs now and in a year. */
+    /** Describes the monthly cost now and in a year. */
     public String costs() {
         String now = Words.money(standing(), bill.currency(),
                 bill.targets().stream().allMatch(one -> one.month() != null));
@@ -231,7 +233,7 @@ public record Forecast(BillAnswer bill, Places places) {
                 + Words.money(bill.total().oneOff(), bill.currency(), bill.total().complete()) + " until then.";
     }
 
-    /** When the disks are full. */
+    /** Describes when the local disks will be full. */
     public String room() {
         BillAnswer.Room room = bill.room();
         if (room == null || (room.weekly() == 0 && room.moving() == null)) {

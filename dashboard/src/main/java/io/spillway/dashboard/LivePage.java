@@ -20,7 +20,7 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
 
-/** Tells a page that shows what is going on when to look again: as soon as something has changed. */
+/** Sends a server-sent event when the status changes, so that live pages refresh. */
 @Controller("/live")
 public class LivePage {
     private static final Duration EVERY = Duration.ofSeconds(2);
@@ -33,7 +33,7 @@ public class LivePage {
                 .distinctUntilChanged().map(state -> Event.of(state).name("news"));
     }
 
-    /** Alike as long as nothing has changed; how full a disk is changes all the time. */
+    /** Returns a hash of the status. It omits disk usage, which changes constantly. */
     private static String state(Visit visit) {
         try {
             StatusAnswer now = visit.call(ClusterCalls.status());

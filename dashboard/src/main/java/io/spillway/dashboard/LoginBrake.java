@@ -11,16 +11,16 @@ import java.util.Map;
 import jakarta.inject.Singleton;
 
 /**
- * Slows whoever tries tokens: three are free, then each failure doubles the wait, up to a minute. Tokens are too long to be
- * guessed; this keeps the tries from costing anything, and a person from locking a colleague out.
+ * Throttles failed logins per client network: after three, each failure doubles the delay, up to a minute. Tokens are
+ * too long to guess; the throttle keeps attempts cheap without locking colleagues out.
  */
 @Singleton
 final class LoginBrake {
     private static final int FREE = 3;
     private static final Duration LONGEST = Duration.ofMinutes(1);
-    /** As many networks are remembered; the one that failed longest ago is forgotten first. */
+    /** Beyond this many networks, the one with the oldest failure is evicted. */
     private static final int MOST = 1000;
-    /** Who has an IPv6 address has 2^64 of them. */
+    /** IPv6 clients are grouped by /64 prefix, because one client controls all of it. */
     private static final int NETWORK_BYTES = 8;
 
     private final Clock clock;

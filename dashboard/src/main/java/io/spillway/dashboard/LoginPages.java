@@ -34,7 +34,7 @@ import io.spillway.dashboard.Sessions.Session;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logging in with an administration token, an access key or the link that the start of the appliance prints, and out. */
+/** Handles logout, and login with an admin token, an access key or the one-time link printed at startup. */
 @Controller
 @ExecuteOn(TaskExecutors.BLOCKING)
 @Produces(Visit.HTML)
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 class LoginPages {
     private static final Logger LOG = LoggerFactory.getLogger(LoginPages.class);
 
-    /** Anything else would reach logs and headers with a secret in it that was only mistyped. */
+    /** Malformed tokens are rejected early, so that a mistyped secret never reaches logs or headers. */
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9_-]{1,200}");
     private static final Pattern KEY_PART = Pattern.compile("[!-~]{1,200}");
 
@@ -137,7 +137,7 @@ class LoginPages {
         InetAddress client = request.getRemoteAddress().getAddress();
         try {
             if (!TOKEN.matcher(token).matches()) {
-                throw new RefusedException("it is no token", HttpStatus.UNAUTHORIZED.getCode());
+                throw new RefusedException("it is not a token", HttpStatus.UNAUTHORIZED.getCode());
             }
             AdminKeyAnswer key = api.client(token, client).call(AccessCalls.self());
             brake.succeeded(client);

@@ -26,7 +26,7 @@ import io.spillway.admin.call.AccountCalls;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.PolicyCalls;
 
-/** Is all well, and what comes next? */
+/** Serves the overview of health, usage and upcoming moves. */
 @Controller
 @ExecuteOn(TaskExecutors.BLOCKING)
 @Produces(Visit.HTML)
@@ -42,7 +42,7 @@ public class OverviewPage {
         return Visit.show(out -> JteoverviewGenerated.render(out, null, visit, overview, forecast));
     }
 
-    /** Asked again while every object is looked at. */
+    /** Serves the forecast, which the page polls while the scan runs. */
     @Get("/forecast")
     HttpResponse<String> forecast(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
@@ -50,7 +50,7 @@ public class OverviewPage {
         return Visit.show(out -> JteforecastGenerated.render(out, null, forecast));
     }
 
-    /** What is ahead may be impossible to tell, and then the rest of the page says how things stand now. */
+    /** Returns the forecast, or a placeholder so that the rest of the page still renders. */
     private static Forecast forecast(Visit visit, Places places) throws UnreachableException {
         try {
             return new Forecast(visit.call(PolicyCalls.outlook()), places);
@@ -59,7 +59,7 @@ public class OverviewPage {
         }
     }
 
-    /** What the page says. */
+    /** The view model of the overview page. */
     public record Overview(StatusAnswer status, List<PolicyAnswer> policies, List<UsageAnswer> buckets,
             StatisticsAnswer history) {
         private static final int LARGEST = 5;
@@ -67,7 +67,7 @@ public class OverviewPage {
         /** One step from an empty appliance to its first move. */
         public record Step(String label, String hint, String link, boolean done) {}
 
-        /** Empty once data has moved, or a policy will move it. */
+        /** Returns the setup checklist, which is empty once data has moved or all steps are done. */
         public List<Step> steps() {
             boolean moved = status.targets().stream().anyMatch(target -> target.objects() > 0);
             List<Step> steps = List.of(
@@ -89,7 +89,7 @@ public class OverviewPage {
             return UsagePage.Held.total(buckets);
         }
 
-        /** The worst part speaks, not an average. */
+        /** Returns the active alarms, any one of which makes the status unhealthy. */
         public List<StatusAnswer.Warning> troubles() {
             return status.alarms();
         }
@@ -106,7 +106,7 @@ public class OverviewPage {
             return held().usage().objects() + held().usage().oldVersions() == 0;
         }
 
-        /** What the headline stands on. */
+        /** Describes the health checks behind the headline. */
         public String checked() {
             String disks = Words.count(status.volumes().size(), "disk");
             return "Checked " + disks + " just now"
@@ -144,7 +144,7 @@ public class OverviewPage {
                     .sorted(Comparator.comparingLong(UsagePage.Held::bytes).reversed()).limit(LARGEST).toList();
         }
 
-        /** Soonest first; paused ones last. */
+        /** Returns the policies ordered by next run, with paused ones last. */
         public List<PolicyAnswer> next() {
             return policies.stream().sorted(Comparator.comparing(PolicyAnswer::next,
                     Comparator.nullsLast(Comparator.naturalOrder()))).toList();

@@ -31,15 +31,15 @@ import jakarta.inject.Singleton;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a request for a page in only with a session, and a change only with the proof that it comes from one of our pages. The
- * routes of the API are not its business: they want a token, and no session opens them.
+ * Requires a session for dashboard pages, and a CSRF token for changes. API routes are not filtered here: they require
+ * an admin token and accept no session.
  */
 @Singleton
 @ServerFilter(Filter.MATCH_ALL_PATTERN)
 public final class PageAccess implements Ordered {
-    /** The header by which pages show the session's proof; a form on another site cannot send it. */
+    /** The header with the session's CSRF token, which a form on another site cannot send. */
     static final String PROOF = "X-Spillway-Proof";
-    /** Of requests by which a page refreshes itself: they keep no session open. */
+    /** This query parameter marks automatic refreshes, which do not keep a session alive. */
     static final String REFRESH = "refresh";
     static final String LOGIN = "/login";
     private static final long LONGEST_LOGIN = 4096;
@@ -82,13 +82,11 @@ public final class PageAccess implements Ordered {
                 .orElseGet(() -> isLost(request));
     }
 
-    /** Whether a browser asks for a page that there is not. */
     private static boolean isLost(HttpRequest<?> request) {
         return RouteAttributes.getRouteInfo(request).isEmpty() && request.getMethod() == HttpMethod.GET
                 && request.getHeaders().accept().contains(MediaType.TEXT_HTML_TYPE);
     }
 
-    /** Whether somebody who is logged in sends the request. */
     public boolean isLoggedIn(HttpRequest<?> request) {
         return session(request, false).isPresent();
     }
@@ -104,7 +102,7 @@ public final class PageAccess implements Ordered {
             return refusal("another site sent this request, so nothing was done; use the page of the appliance itself");
         }
         if (isBeforeLogin(request)) {
-            // Strangers reach these, and bodies are held in memory.
+            // These routes are unauthenticated, and request bodies are held in memory.
             return change && (request.getContentLength() < 0 || request.getContentLength() > LONGEST_LOGIN)
                     ? HttpResponse.status(HttpStatus.REQUEST_ENTITY_TOO_LARGE)
                     : null;
@@ -143,13 +141,12 @@ public final class PageAccess implements Ordered {
                 .filter(route -> route.getAnnotationMetadata().hasAnnotation(BeforeLogin.class)).isPresent();
     }
 
-    /** Who sent a request that was let in. */
+    /** Returns the user context of an authenticated request. */
     public static Visit visit(HttpRequest<?> request) {
         return request.getAttribute(VISIT, Visit.class)
                 .orElseThrow(() -> new IllegalStateException(request.getPath() + " was reached without a session"));
     }
 
-    /** Logged out, or never in. */
     static MutableHttpResponse<?> toLogin(HttpRequest<?> request) {
         if (request.getHeaders().contains("HX-Request")) {
             return HttpResponse.unauthorized().header("HX-Redirect", LOGIN);
@@ -193,8 +190,8 @@ public final class PageAccess implements Ordered {
     }
 
     /**
-     * Every browser says where a request comes from; without TLS some only by its origin. Programs that say nothing have no
-     * cookies to steal.
+     * Checks Sec-Fetch-Site, or Origin for browsers that omit it without TLS. A client that sends neither is not a
+     * browser, and has no cookies to abuse.
      */
     private static boolean isOurs(HttpRequest<?> request) {
         String site = request.getHeaders().get("Sec-Fetch-Site");
@@ -209,7 +206,7 @@ public final class PageAccess implements Ordered {
         return HttpResponse.status(HttpStatus.FORBIDDEN).contentType("text/plain").body(why);
     }
 
-    /** Before all other filters, so that redirects and refusals have these headers too. */
+    /** Adds the security headers. It precedes all other filters, so that redirects and rejections get them too. */
     @ServerFilter(Filter.MATCH_ALL_PATTERN)
     static final class SecurityHeaders implements Ordered {
         @ResponseFilter
@@ -224,7 +221,7 @@ public final class PageAccess implements Ordered {
                             + " form-action 'self'; base-uri 'none'; frame-ancestors 'none'");
             response.header("X-Frame-Options", "DENY");
             response.header("X-Content-Type-Options", "nosniff");
-            // With less, browsers call the origin of a form "null", and it is refused as that of a stranger.
+            // With a stricter policy, browsers send a form's origin as "null", which is refused as cross-origin.
             response.header("Referrer-Policy", "same-origin");
             response.header("Cross-Origin-Opener-Policy", "same-origin");
             if (!response.getHeaders().contains(HttpHeaders.CACHE_CONTROL)) {

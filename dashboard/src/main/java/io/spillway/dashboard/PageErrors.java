@@ -12,7 +12,7 @@ import io.micronaut.http.annotation.Produces;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 
-/** What the API refuses is shown in its own words: as a page, or beside the button that asked. */
+/** Shows API errors, as a page or beside the button that sent the request. */
 @Controller
 @Produces(Visit.HTML)
 class PageErrors {
@@ -24,7 +24,7 @@ class PageErrors {
         this.sessions = sessions;
     }
 
-    /** A key that was deleted takes its sessions along. */
+    /** Shows an API error. A 401, as after the key is deleted, ends the session. */
     @Error(global = true)
     HttpResponse<?> refused(HttpRequest<?> request, RefusedException e) {
         if (e.status() == HttpStatus.UNAUTHORIZED.getCode()) {

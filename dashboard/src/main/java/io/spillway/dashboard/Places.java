@@ -10,12 +10,12 @@ import io.spillway.admin.call.TargetCalls;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The colours of places: this node first, then the targets by name. From the fifth target on the colours come again, striped.
- * A place has the same colour on every page.
+ * Assigns each storage location the same colour on every page: local storage first, then the targets by name. From the
+ * fifth target on, the colours repeat with stripes.
  */
 public final class Places {
     private static final int COLOURS = 4;
-    /** So that a place that holds little is still seen, and can be pointed at. */
+    /** The minimum width keeps a small share visible and easy to point at. */
     private static final double LEAST = 0.4;
 
     private final List<String> targets;
@@ -32,7 +32,7 @@ public final class Places {
         return new Places(targets.stream().map(TargetAnswer::name).toList());
     }
 
-    /** The class of the colour; null stands for this node. */
+    /** Returns the CSS class of a target's colour; null means local storage. */
     public String look(@Nullable String target) {
         int number = number(target);
         return number <= COLOURS ? "place-" + number : "striped";
@@ -92,12 +92,12 @@ public final class Places {
     public record Stripe(Part part, String from, String width) {}
 
     /**
-     * Places side by side.
+     * A stacked bar of bytes by storage location.
      *
-     * @param parts all, empty ones too
+     * @param parts all locations, including empty ones
      */
     public record Band(Places places, List<Stripe> stripes, List<Part> parts) {
-        /** What the band shows, for those who cannot see it. */
+        /** Returns the bar's text for screen readers. */
         public String words() {
             return Words.list(parts.stream().map(part -> Words.size(part.bytes()) + " " + part.name()).toList());
         }

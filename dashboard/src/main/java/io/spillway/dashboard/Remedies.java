@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 /** Rewords the API's advice about command-line options for the dashboard's forms. Whole commands stay as they are. */
 public final class Remedies {
     private static final List<Wording> WORDINGS = List.of(
-            new Wording("add it with --inside", "add it with \"Allow a private or loopback address\" selected"),
+            new Wording("add it with --allow-private", "add it with \"Allow a private or loopback address\" selected"),
             new Wording("with (--target \\S+ )+or permanently with: spillway target prices set",
                     "under \"Enter prices\""),
             new Wording("add --ca FILE to target add", "enter its certificate under \"Proxy and private CA\""),

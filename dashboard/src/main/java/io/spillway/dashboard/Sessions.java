@@ -18,13 +18,13 @@ import jakarta.inject.Singleton;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is logged in, and the link that the start of the appliance prints. All is in memory, so a restart logs everybody out.
- * A session holds the token of its person; it can do no more than that token, and nothing once the token is deleted.
+ * Holds the login sessions and the one-time startup link in memory, so a restart logs everybody out. A session has only
+ * its token's permissions, and none once the token is deleted.
  */
 @Singleton
 public final class Sessions {
     static final int MOST = 200;
-    /** So that nobody pushes the others out. */
+    /** This limit keeps one user from evicting the sessions of others. */
     static final int MOST_OF_ONE = 10;
     static final Duration IDLE = Duration.ofHours(8);
     static final Duration LINK = Duration.ofMinutes(15);
@@ -32,7 +32,7 @@ public final class Sessions {
 
     private final Clock clock;
     private final SecureRandom random = new SecureRandom();
-    /** Whoever did nothing for longest comes first. */
+    /** The sessions, least recently used first. */
     private final Map<String, Open> open = new LinkedHashMap<>();
     private @Nullable Link link;
 
@@ -41,10 +41,10 @@ public final class Sessions {
     }
 
     /**
-     * A person who is logged in.
+     * A login session.
      *
-     * @param id what the cookie holds
-     * @param proof what each change has to show, which other sites cannot read
+     * @param id the cookie's value
+     * @param proof the CSRF token that each change must carry
      */
     record Session(String id, String proof, String token, String user, String role) {
         static final String TENANT = "tenant";
@@ -88,7 +88,11 @@ public final class Sessions {
         return session;
     }
 
-    /** @param person whether a person asks, and not a page that refreshes itself */
+    /**
+     * Returns the session unless it has expired.
+     *
+     * @param person true for a user's action, which extends the session, and false for an automatic refresh
+     */
     synchronized Optional<Session> find(String id, boolean person) {
         Open known = open.get(id);
         if (known == null) {
@@ -109,13 +113,13 @@ public final class Sessions {
         open.remove(id);
     }
 
-    /** Makes a code that logs in once, as whoever has this token, within a quarter of an hour. It replaces the one before. */
+    /** Creates a single-use login code for the token's owner, valid for 15 minutes. It replaces the previous code. */
     public synchronized String linkFor(String token) {
         link = new Link(code(), token, clock.instant().plus(LINK));
         return link.code();
     }
 
-    /** The token behind the code, which is worth nothing from now on. */
+    /** Consumes a one-time code and returns its token. */
     synchronized Optional<String> redeem(String code) {
         Link known = link;
         if (known == null || !same(known.code(), code)) {
@@ -125,7 +129,6 @@ public final class Sessions {
         return clock.instant().isBefore(known.end()) ? Optional.of(known.token()) : Optional.empty();
     }
 
-    /** Compares in a time that does not tell how much is right. */
     static boolean same(String one, String other) {
         return MessageDigest.isEqual(one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
     }

@@ -38,7 +38,7 @@ import io.spillway.admin.call.AccessCalls;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.ResourceCalls;
 
-/** Who may do what, and where is it set? */
+/** Serves the pages for access keys, administrators, the audit log and the configuration. */
 @Controller("/settings")
 @ExecuteOn(TaskExecutors.BLOCKING)
 @Produces(Visit.HTML)

@@ -35,7 +35,7 @@ import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.SiteCalls;
 
-/** If one site burns down, what does the other one have? */
+/** Serves the page for site replication and failover. */
 @Controller("/sites")
 @ExecuteOn(TaskExecutors.BLOCKING)
 @Produces(Visit.HTML)
@@ -98,21 +98,21 @@ public class SitePages {
         return Visit.again();
     }
 
-    /** Compares both, which is told when it is done. */
+    /** Compares the two sites, and reloads the page when done. */
     @Post("/compare")
     HttpResponse<String> compare(HttpRequest<?> request) throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(SiteCalls.verify());
         return Visit.again();
     }
 
-    /** Has the site that follows prove what it could do. */
+    /** Tests whether the secondary is ready for failover. */
     @Post("/drill")
     HttpResponse<String> drill(HttpRequest<?> request) throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(SiteCalls.drill());
         return Visit.again();
     }
 
-    /** Tells what it would mean to have this site take the writes now. */
+    /** Previews the consequences of promoting this site. */
     @Post("/promotion")
     HttpResponse<String> promotion(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
@@ -120,7 +120,7 @@ public class SitePages {
         return Visit.show(out -> JtepromotionGenerated.render(out, null, visit, promotion));
     }
 
-    /** Has this site take the writes, as the person was told. */
+    /** Promotes this site to primary, in the mode that the user confirmed. */
     @Post("/promote")
     HttpResponse<String> promote(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
@@ -128,7 +128,7 @@ public class SitePages {
         return Visit.again();
     }
 
-    /** What the page says. */
+    /** The view model of the Sites page. */
     public record Sites(SiteAnswer site, SiteSettingsAnswer settings, SiteHistoryAnswer history, TimeChart lag,
             Instant now) {
         private static final int LATE_SHOWN = 200;
@@ -145,7 +145,7 @@ public class SitePages {
             return site.role().equals("FOLLOWS");
         }
 
-        /** Whether it stands as a backup had it, and a person has to say which site is right. */
+        /** Returns whether this site was restored from a backup, so that an operator must choose the primary. */
         public boolean isRestored() {
             return site.role().equals("RESTORED");
         }
@@ -160,7 +160,7 @@ public class SitePages {
             };
         }
 
-        /** What clients do at this site and at the other one. */
+        /** Returns the label for this site's role. */
         public String here() {
             return switch (site.role()) {
                 case "WRITES" -> "primary";
@@ -189,13 +189,13 @@ public class SitePages {
 
     }
 
-    /** An object whose bytes are missing at the site that follows. */
+    /** An object whose data is missing at the secondary. */
     public record Late(String bucket, LateAnswer object) {}
 
-    /** How far a bucket has come. */
+    /** Returns the label for a bucket's replication state. */
     public static String state(BucketAnswer bucket) {
         return !bucket.whole()
-                ? "on its way"
+                ? "syncing"
                 : bucket.lagMillis() > 1000
                         ? Words.duration(Duration.ofMillis(bucket.lagMillis())) + " behind"
                         : "up to date";
@@ -209,13 +209,13 @@ public class SitePages {
         return proof.buckets().stream().mapToLong(ProvenAnswer::bytes).sum();
     }
 
-    /** What differed; sites compare a thousand versions at a time. */
+    /** Describes how many versions differed, as an upper bound, since sites compare a thousand versions at a time. */
     public static String mended(ProofAnswer proof) {
         long stretches = proof.buckets().stream().mapToLong(ProvenAnswer::mended).sum();
         return stretches == 0 ? "nothing" : "up to " + Words.count(1000 * stretches, "version");
     }
 
-    /** What a drill found: the first thing that is wrong, if any. */
+    /** Returns a failover drill's first finding, or says that the site is ready. */
     public static String result(DrillAnswer drill) {
         return drill.ready()
                 ? "ready for failover"
@@ -228,12 +228,12 @@ public class SitePages {
     }
 
     /**
-     * What it would mean to have this site take the writes.
+     * The consequences of promoting this site to primary.
      *
-     * @param site as it stands now
+     * @param site the current replication status
      */
     public record Promotion(SiteAnswer site, Instant now) {
-        /** The appliance believes for so long that a site is there which it has heard. */
+        /** The other site counts as reachable for this long after its last message. */
         private static final Duration SILENCE = Duration.ofSeconds(5);
 
         /** Whether the other site does not answer, so that it cannot hand anything over. */
@@ -241,10 +241,10 @@ public class SitePages {
             return site.heard() == null || site.heard().plus(SILENCE).isBefore(now);
         }
 
-        /** What would be missing here, if the other site is lost. */
+        /** Describes the data that this site would lack if the other site were lost. */
         public List<String> missing() {
             long late = site.buckets().stream().mapToLong(BucketAnswer::late).sum();
-            // Where clients write, it is the other site that has not got them whole.
+            // On the primary, an incomplete bucket is incomplete only at the other site.
             List<String> unfinished = site.buckets().stream()
                     .filter(bucket -> !bucket.whole() && "FOLLOWS".equals(site.role())).map(BucketAnswer::name)
                     .toList();

@@ -60,7 +60,7 @@ public record TimeChart(StatisticsAnswer history, String title, String unit, Lis
         return history.points().stream().map(point -> point.at().getEpochSecond()).toList().toString();
     }
 
-    /** A JSON array. */
+    /** Returns the values of a series as a JSON array. */
     public String values(Line line) {
         StringJoiner values = new StringJoiner(",", "[", "]");
         for (Point point : history.points()) {

@@ -32,7 +32,7 @@ import io.spillway.admin.call.ObjectCalls;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.dashboard.Places.Part;
 
-/** Who holds how much, where is it, and how much may it be? */
+/** Serves the page of usage and quotas by account and bucket. */
 @Controller("/usage")
 @ExecuteOn(TaskExecutors.BLOCKING)
 @Produces(Visit.HTML)
@@ -84,12 +84,12 @@ public class UsagePage {
             }
         }
         if (limits.isEmpty()) {
-            throw new RefusedException("Fill in the limit that is to change.", 400);
+            throw new RefusedException("Enter at least one limit.", 400);
         }
         return limits;
     }
 
-    /** By how much the figures of a bucket were wrong. */
+    /** Describes the correction made to a bucket's usage figures. */
     public static String correction(UsageAnswer wrong) {
         return Words.list(Stream.of(by(wrong.objects(), "object"), by(wrong.oldVersions(), "old version"),
                 size(wrong.bytes() + wrong.oldBytes())).filter(text -> !text.isEmpty()).toList());
@@ -106,11 +106,11 @@ public class UsagePage {
     }
 
     /**
-     * What all hold.
+     * The view model of the Usage page.
      *
-     * @param accounts what each holds, by name; one without a bucket is not there
-     * @param buckets the same of each bucket
-     * @param page the buckets that are shown, with their limits
+     * @param accounts the usage by account, without accounts that have no bucket
+     * @param buckets the usage by bucket
+     * @param page the buckets shown, with their quotas
      */
     public record Usage(Map<String, Held> accounts, Map<String, Held> buckets, List<AccountAnswer> limits,
             BucketsAnswer page, Places places) {
@@ -128,7 +128,7 @@ public class UsagePage {
             return accounts.getOrDefault(account.account(), new Held(nothing(account.account())));
         }
 
-        /** One that is not a second old may not have been counted. */
+        /** Returns a bucket's usage, or zero if it is too new to have been counted. */
         public Held of(BucketsAnswer.Bucket bucket) {
             return buckets.getOrDefault(bucket.bucket(), new Held(nothing(bucket.account())));
         }
@@ -138,7 +138,7 @@ public class UsagePage {
         }
     }
 
-    /** What a bucket, an account or all of them hold. */
+    /** Formats the usage of a bucket, an account or all accounts. */
     public record Held(UsageAnswer usage) {
         static Held total(List<UsageAnswer> all) {
             return new Held(all.stream().reduce(Usage.nothing(""), UsageAnswer::plus));
@@ -150,12 +150,15 @@ public class UsagePage {
                     : " and " + Words.count(usage.oldVersions(), "noncurrent version"));
         }
 
-        /** Of all versions. */
+        /** Returns the bytes of all versions. */
         public long bytes() {
             return usage.bytes() + usage.oldBytes();
         }
 
-        /** Each byte once, here if it is here; empty while the objects in targets are still being counted. */
+        /**
+         * Splits the bytes by location, counting data that is also local as local. The list is empty while targets are
+         * being counted.
+         */
         public List<Part> parts() {
             if (usage.onlyInTargets() == null) {
                 return List.of();
@@ -168,13 +171,13 @@ public class UsagePage {
         }
     }
 
-    /** What an account may hold; empty if that is anything. */
+    /** Describes an account's quotas, or returns an empty string if it has none. */
     public static String may(AccountAnswer account) {
         return may(account.bytes().may(), account.objects().may(), Stream.of(
                 limit(account.buckets().may(), "bucket"), limit(account.uploads().may(), "open upload")));
     }
 
-    /** What a bucket may hold; empty if that is anything. */
+    /** Describes a bucket's quotas, or returns an empty string if it has none. */
     public static String may(BucketsAnswer.Bucket bucket) {
         return may(bucket.mostBytes(), bucket.mostObjects(), Stream.of());
     }

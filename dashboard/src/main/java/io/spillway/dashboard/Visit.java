@@ -19,10 +19,10 @@ import io.spillway.admin.Call;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.Sessions.Session;
 
-/** One request of somebody who is logged in: who it is, and the API as this person may use it. */
+/** The context of one authenticated dashboard request: the user, and an API client with that user's permissions. */
 public final class Visit {
     public static final String HTML = "text/html;charset=utf-8";
-    /** Each may do what those before it may. */
+    /** Each role includes the permissions of the roles before it. */
     private static final List<String> ROLES = List.of("viewer", "author", "operator");
 
     private final Session session;
@@ -48,7 +48,7 @@ public final class Visit {
         return namespace;
     }
 
-    /** The same request in another namespace, for a page whose address names one. */
+    /** Returns this request in another namespace, for a page whose URL names one. */
     public Visit in(NamespaceName other) {
         return new Visit(session, other, path, browser, api);
     }
@@ -101,7 +101,7 @@ public final class Visit {
         return api.client(session.token(), browser).in(namespace);
     }
 
-    /** The fields of a form that were filled in; an empty one is as good as none. */
+    /** Returns the named form fields that are not blank. */
     public static Map<String, String> given(Map<String, String> form, String... names) {
         Map<String, String> given = new HashMap<>();
         for (String name : names) {
@@ -128,12 +128,12 @@ public final class Visit {
         return show(HttpStatus.OK, template);
     }
 
-    /** After a deed: the browser goes to the page that shows what is so now. */
+    /** Redirects the browser to a page after an action. */
     public static HttpResponse<String> go(String page) {
         return HttpResponse.<String>noContent().header("HX-Redirect", page);
     }
 
-    /** After a deed: the page that it was done on is loaded again. */
+    /** Reloads the current page after an action. */
     public static HttpResponse<String> again() {
         return HttpResponse.<String>noContent().header("HX-Refresh", "true");
     }

@@ -27,7 +27,7 @@ import io.spillway.admin.WebhookAnswer.FailureAnswer;
 import io.spillway.admin.call.WebhookCalls;
 import io.spillway.policy.DurationText;
 
-/** Who is told of events in buckets, and does it arrive? */
+/** Serves the page of webhooks and their delivery status. */
 @Controller("/settings/webhooks")
 @ExecuteOn(TaskExecutors.BLOCKING)
 @Produces(Visit.HTML)
@@ -71,15 +71,15 @@ public class WebhookPages {
     public record Webhooks(List<Row> rows) {}
 
     /**
-     * A webhook and how it does.
+     * A webhook with its delivery status.
      *
-     * @param missed events that it will never get, newest first
+     * @param missed the dropped events, newest first
      */
     public record Row(WebhookAnswer webhook, List<FailureAnswer> missed) {
         /** Events are sent within a second or two; that is no backlog. */
         private static final long AT_ONCE = 2;
 
-        /** How far behind it is; empty if it has taken everything. */
+        /** Returns the delivery lag, or an empty string if there is no backlog. */
         public String behind() {
             Duration waiting = Duration.ofSeconds(webhook.waitingSeconds());
             return webhook.waitingSeconds() <= AT_ONCE

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Numbers and times as all pages write them; sizes as the command line does. Times are those of the appliance's zone. */
 public final class Words {
     private static final long COUNTED_IN_FULL = 9_999_999;
-    /** Not the argument of a command's option, which must stay exact. */
+    /** Matches ISO instants, except as the argument of --to, which must stay exact. */
     private static final Pattern INSTANT = Pattern
             .compile("(?<!--to )\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d+)?Z");
     private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm", Locale.ROOT);
@@ -43,7 +43,7 @@ public final class Words {
         return count(number) + " " + thing + (number == 1 ? "" : "s");
     }
 
-    /** A part of a whole; what is not nothing is never shown as nothing, and what is not all never as all. */
+    /** Formats a percentage, never rounding a partial share to 0 or 100. */
     public static String percent(long part, long whole) {
         if (whole <= 0) {
             return "unknown";
@@ -55,7 +55,7 @@ public final class Words {
         return part < whole && share > 99 ? "over 99 %" : Math.round(share) + " %";
     }
 
-    /** {@code 14:02} of today, else the day with it. */
+    /** Formats a time such as {@code 14:02}, with the date unless it is today. */
     public static String when(@Nullable Instant at) {
         return at == null ? "never" : when(at, ZonedDateTime.now(ZoneId.systemDefault()));
     }
@@ -81,7 +81,7 @@ public final class Words {
                 : YEAR.format(there);
     }
 
-    /** The same to the second, if it is of today: for what is measured in seconds. */
+    /** Formats a time, with seconds if it is today. */
     public static String second(@Nullable Instant at) {
         if (at == null || at.equals(Instant.EPOCH)) {
             return "not yet";
@@ -109,7 +109,7 @@ public final class Words {
         return duration(Duration.between(at, Instant.now())) + " ago (" + when(at) + ")";
     }
 
-    /** A text of the API, which writes instants for programs, with times for people. */
+    /** Replaces the ISO instants in an API message with readable times. */
     public static String timed(String text) {
         return INSTANT.matcher(text).replaceAll(instant -> when(Instant.parse(instant.group())));
     }
@@ -126,7 +126,7 @@ public final class Words {
         return new Money(amount, complete).text(currency);
     }
 
-    /** For a table. */
+    /** Formats an amount with cents, for tables. */
     public static String cents(double amount, boolean complete) {
         return new Money(amount, complete).cents();
     }
@@ -138,7 +138,7 @@ public final class Words {
                 : String.join(", ", names.subList(0, names.size() - 1)) + " and " + names.getLast();
     }
 
-    /** A sentence of a message that begins small. */
+    /** Capitalizes the first letter of a message. */
     public static String sentence(String text) {
         return text.isEmpty() ? text : text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
     }

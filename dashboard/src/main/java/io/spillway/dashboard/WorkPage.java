@@ -26,7 +26,7 @@ import io.spillway.admin.call.PolicyCalls;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.admin.call.TransferCalls;
 
-/** What is it doing, and when is it done? */
+/** Serves the page of running and scheduled background work. */
 @Controller("/work")
 @ExecuteOn(TaskExecutors.BLOCKING)
 @Produces(Visit.HTML)
@@ -54,7 +54,7 @@ public class WorkPage {
         return Visit.show(out -> JteworkGenerated.render(out, null, visit, work));
     }
 
-    /** All that run, and the last few others. Finished backups have a table of their own. */
+    /** Returns the running transfers and the last few others. Finished backups have their own table. */
     private static List<ActivityAnswer> shown(List<ActivityAnswer> all) {
         return Stream.concat(all.stream().filter(ActivityAnswer::running),
                 all.stream().filter(one -> !one.running() && !one.kind().equals("backup")).limit(FINISHED)).toList();
@@ -69,7 +69,7 @@ public class WorkPage {
                     .mapToLong(Map.Entry::getValue).sum();
         }
 
-        /** Without those that were given up. */
+        /** Returns the number of moves, excluding abandoned ones. */
         public long all() {
             return rule.states().entrySet().stream().filter(state -> !state.getKey().equals("abandoned"))
                     .mapToLong(Map.Entry::getValue).sum();
@@ -80,7 +80,7 @@ public class WorkPage {
         }
     }
 
-    /** All that is under way, and what comes by the clock. */
+    /** The view model of running and scheduled work. */
     public record Work(StatusAnswer status, List<PolicyAnswer> policies, List<Moves> moves,
             List<BackupAnswer> backups, List<ActivityAnswer> transfers) {
         public boolean isTransferring() {
@@ -92,10 +92,10 @@ public class WorkPage {
             if (waiting + status.recalling() > 0) {
                 List<String> parts = new ArrayList<>();
                 if (waiting > 0) {
-                    parts.add(Words.count(waiting, "object") + " on the way out");
+                    parts.add(Words.count(waiting, "object") + " being tiered");
                 }
                 if (status.recalling() > 0) {
-                    parts.add(Words.count(status.recalling(), "object") + " on the way back");
+                    parts.add(Words.count(status.recalling(), "object") + " being recalled");
                 }
                 return Words.list(parts) + ".";
             }
@@ -107,7 +107,7 @@ public class WorkPage {
             return running ? "Nothing is moving; a run or a backup is under way." : "Nothing is running.";
         }
 
-        /** What keeps moves from going on, as far as it is known. */
+        /** Returns the target alarms that may block moves. */
         public List<StatusAnswer.Warning> obstacles() {
             return status.alarms().stream().filter(alarm -> alarm.subject().startsWith("target ")).toList();
         }

@@ -1,7 +1,7 @@
 /**
- * The web pages. They are a client of the administration API like the commands are: each request goes there with the token of
- * the person who looks, so roles, errors and the audit log are decided in one place. Nothing here decides anything but how
- * answers look. Templates are in {@code src/main/jte}.
+ * The dashboard, a client of the admin API. Each request uses the user's token, so the API alone decides roles, errors
+ * and auditing. {@code PageAccess} checks the session and CSRF token, {@code Sessions} holds the logins, and
+ * {@code Visit} calls the API and renders a template from {@code src/main/jte}.
  */
 @NullMarked
 package io.spillway.dashboard;

@@ -31,7 +31,7 @@ class ObjectPageTest {
         Instant listed = NOW.minus(Duration.ofHours(3));
 
         assertThat(page(new HistoryAnswer.Proof("sample", proven, null, null, listed), null))
-                .contains("A sampled range, 12 days ago", "There with its length, 3 h ago");
+                .contains("A sampled range, 12 days ago", "Present with the correct size, 3 h ago");
         assertThat(page(new HistoryAnswer.Proof("sample", proven, "altered", listed, null), null))
                 .contains("FAILED: the copy in the target is altered. That was found 3 h ago")
                 .doesNotContain("Last listed");

@@ -31,7 +31,7 @@ public final class IdentityAdministration {
         this.random = new RandomText(random);
     }
 
-    /** By ARN. */
+    /** Lists the identities of all accounts, sorted by ARN. */
     public List<Summary> list() {
         return store.accounts().stream()
                 .flatMap(account -> account.entities().values().stream()

@@ -79,7 +79,7 @@ final class EventMessage {
     }
 
     private static void object(JsonGenerator json, ObjectEvent event, Change change, Slot slot) throws IOException {
-        // As S3 does: like a form, but for the slashes.
+        // Like S3, form-encode the key but leave its slashes.
         json.writeStringField("key",
                 URLEncoder.encode(slot.key().value(), StandardCharsets.UTF_8).replace("%2F", "/"));
         boolean gone = switch (event) {
@@ -93,12 +93,12 @@ final class EventMessage {
         if (slot.publicId().isPresent()) {
             json.writeStringField("versionId", slot.publicId().map(VersionId::toString).get());
         }
-        // Of one length, so that later events of a key compare higher as texts.
+        // The sequencer has a fixed length, so that later events of a key sort higher as strings.
         json.writeStringField("sequencer",
                 "%04X%016X".formatted(change.stamp().epoch(), change.stamp().position()));
     }
 
-    /** What S3 sends to try a receiver. */
+    /** Returns S3's test event. */
     static byte[] test(Instant now) {
         return write(json -> {
             json.writeStringField("Service", "Amazon S3");

@@ -36,7 +36,7 @@ import org.apache.hc.core5.util.Timeout;
  */
 public final class WebhookClient implements AutoCloseable {
     private static final Duration CONNECT = Duration.ofSeconds(5);
-    /** From the first byte sent to the status of the answer. */
+    /** Limits the time from the first byte sent to the response status. */
     static final Duration ANSWER = Duration.ofSeconds(15);
     /** Bytes of an answer's body that are kept as a reason. */
     private static final int REASON = 200;
@@ -46,8 +46,8 @@ public final class WebhookClient implements AutoCloseable {
     private final CloseableHttpClient http;
 
     /**
-     * @param connections at most, at a time
-     * @param timeout for a whole request
+     * @param connections the maximum number of concurrent connections
+     * @param timeout the limit for a whole request
      */
     public WebhookClient(Webhook webhook, int connections, Duration timeout) {
         this.webhook = webhook;
@@ -67,9 +67,10 @@ public final class WebhookClient implements AutoCloseable {
     }
 
     /**
-     * Sends a message; when this returns, the receiver has taken it. Only the status of the answer counts: a body may never end.
+     * Posts a message, and returns once the receiver has accepted it. Only the status counts, because a response body
+     * may never end.
      *
-     * @throws IOException if it has not, and why
+     * @throws IOException if the message was not accepted
      */
     public void post(byte[] message) throws IOException {
         HttpPost request = new HttpPost(webhook.url());
@@ -78,7 +79,7 @@ public final class WebhookClient implements AutoCloseable {
         send(request);
     }
 
-    /** Timeouts of the client are for each read, and a receiver may send a byte now and then: so the whole has an end too. */
+    /** Enforces an overall deadline, because the client's timeouts apply per read and a receiver may trickle bytes. */
     private void send(HttpPost request) throws IOException {
         CompletableFuture<Boolean> late = new CompletableFuture<Boolean>().completeOnTimeout(true, timeout.toMillis(),
                 TimeUnit.MILLISECONDS);
@@ -98,7 +99,7 @@ public final class WebhookClient implements AutoCloseable {
                 throw new IOException("it answered with status " + answer.getCode() + reason);
             }
         } catch (IOException | IllegalStateException e) {
-            // A request that is cancelled before it has connected fails with the latter.
+            // A request cancelled before it connects throws IllegalStateException.
             if (late.isDone()) {
                 throw new IOException("it did not answer within " + timeout.toSeconds() + " seconds", e);
             }
@@ -112,7 +113,7 @@ public final class WebhookClient implements AutoCloseable {
         return answer.getCode() / 100 == 2;
     }
 
-    /** What came first of a body, which mostly says what is wrong. */
+    /** Returns the start of a response body, which usually explains the error. */
     private static String begin(HttpEntity body) {
         byte[] bytes = new byte[REASON];
         try {
@@ -130,7 +131,7 @@ public final class WebhookClient implements AutoCloseable {
         http.close(CloseMode.IMMEDIATE);
     }
 
-    /** Finds addresses, and refuses those inside the network unless the operator has permitted them. */
+    /** Resolves host names, and refuses private addresses unless the operator has allowed them. */
     public record CheckedAddresses(boolean inside) implements DnsResolver {
         @Override
         public InetAddress[] resolve(String host) throws UnknownHostException {
@@ -138,16 +139,16 @@ public final class WebhookClient implements AutoCloseable {
             for (InetAddress address : addresses) {
                 if (!inside && InternalAddresses.contains(address)) {
                     throw new InsideException(host + " is " + address.getHostAddress()
-                            + ", an address inside the network; to allow it, add it with --inside");
+                            + ", an address inside the network; to allow it, add it with --allow-private");
                 }
             }
             return addresses;
         }
 
         /**
-         * Looks where a name leads now. One that leads nowhere may do so later, and each connection is checked again.
+         * Checks a host's current addresses. An unresolvable host passes, since each connection is checked again.
          *
-         * @throws IllegalArgumentException if that is inside the network
+         * @throws IllegalArgumentException if an address is private and not allowed
          */
         public void requirePermitted(String host) {
             try {
@@ -155,7 +156,7 @@ public final class WebhookClient implements AutoCloseable {
             } catch (InsideException e) {
                 throw new IllegalArgumentException(e.getMessage(), e);
             } catch (UnknownHostException _) {
-                // Nobody is reached by it.
+                // An unresolvable host cannot reach a private address.
             }
         }
 

@@ -52,10 +52,9 @@ import org.slf4j.LoggerFactory;
 public final class WebhookDelivery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WebhookDelivery.class);
     private static final int BUCKETS = 64;
-    /** The longest turn of a bucket. */
     private static final Duration TURN = Duration.ofSeconds(10);
     private static final int AT_ONCE = 8;
-    /** Events in memory: of all buckets, and the bounds for each. The others wait in the logs. */
+    /** These constants bound the events in memory, in total and per bucket. Further events wait in the logs. */
     private static final int TOTAL_WINDOW = 65_536;
     private static final int MIN_WINDOW = 256;
     private static final int MAX_WINDOW = 5000;
@@ -71,33 +70,33 @@ public final class WebhookDelivery implements AutoCloseable {
     private final String follower;
     private final CountDownLatch stop = new CountDownLatch(1);
     private final AtomicLong delivered = new AtomicLong();
-    /** Of the buckets that have events. Only the thread below uses it. */
+    /** The followers of buckets with pending events. Only the delivery thread uses this map. */
     private final Map<ContainerRef, ChangeFollower<Event>> followers = new HashMap<>();
     /** Why the webhook last refused an event in this round. */
     private volatile @Nullable String failure;
-    /** When the oldest event happened that it has not taken; null if it has taken all. */
+    /** The time of the oldest undelivered event, or null if there is none. */
     private volatile @Nullable Instant waiting;
     private final Thread thread;
 
-    /** Who hears how it goes. */
+    /** Receives the status of a webhook's deliveries. */
     public interface Listener {
-        /** Some events will never arrive. */
+        /** Reports events that will never be delivered. */
         void missed(Webhook webhook, MissedEvent event);
 
-        /** Of all that waits, nothing was taken. */
+        /** Reports a round in which the webhook accepted none of the pending events. */
         void takesNothing(Webhook webhook, String reason);
 
         void takesEvents(Webhook webhook);
 
-        /** How old the oldest event is that it has not taken; empty if it has taken all. */
+        /** Reports the time of the oldest undelivered event, or empty if there is none. */
         void waits(Webhook webhook, Optional<Instant> since);
     }
 
     /**
-     * How long to go on with what is not taken, and with those who wait.
+     * The timing of retries and scans.
      *
-     * @param alone after which an event is given up while the webhook takes others
-     * @param look after which a round looks again which buckets have events: in slow turns, new ones have come
+     * @param alone how long an event may fail, while the webhook accepts others, before it is dropped
+     * @param look how often a slow round scans again for buckets with events
      */
     public record Timeouts(Backoff retry, Duration alone, Duration look, Ticker ticker) {
         static final Timeouts USUAL = new Timeouts(Backoff.STANDARD, Duration.ofMinutes(30), TURN, Ticker.SYSTEM);
@@ -160,14 +159,17 @@ public final class WebhookDelivery implements AutoCloseable {
         }
     }
 
-    /** One turn for each bucket that has events. Until all have had theirs, those of accounts with fewer buckets have more. */
+    /**
+     * Gives each bucket with events a time slice. Until all are served, buckets of accounts with fewer buckets get
+     * extra slices.
+     */
     private final class Round {
         private final long before = delivered.get();
-        /** The one whose last turn is longest ago comes first. */
+        /** The buckets served in this round, least recently served first. */
         private final LinkedHashSet<ContainerRef> served = new LinkedHashSet<>();
         private boolean moved;
 
-        /** Answers whether there may be more to send at once. */
+        /** Returns whether more events may be ready to send immediately. */
         boolean serveAll() throws ObjectStoreException, InterruptedException {
             failure = null;
             List<Deque<ContainerRef>> accounts = accounts();
@@ -198,7 +200,7 @@ public final class WebhookDelivery implements AutoCloseable {
             return moved;
         }
 
-        /** The buckets that have events now, by account; first those that have had no turn yet. */
+        /** Returns the buckets with pending events by account, unserved buckets first. */
         private List<Deque<ContainerRef>> accounts() throws ObjectStoreException {
             if (directory.groups().led().isEmpty()) {
                 return new ArrayList<>();
@@ -235,7 +237,7 @@ public final class WebhookDelivery implements AutoCloseable {
                     waiting = oldest(bucket.backlog());
                 }
             } catch (ObjectStoreException e) {
-                // The others go on.
+                // Delivery continues for the other buckets.
                 LOG.warn("delivery to webhook {} failed for bucket {}: {}", webhook.name(), container, e.getMessage());
             }
         }
@@ -257,7 +259,7 @@ public final class WebhookDelivery implements AutoCloseable {
         String bucket = directory.findContainer(container).map(entry -> entry.name().value()).orElse(container.value());
         listener.missed(webhook, new MissedEvent(Instant.now(), bucket,
                 "the events of " + (log.page(container, Optional.empty(), 1).position() - position) + " changes",
-                "more than store.kept-changes waited for it, or the bucket was restored from a backup"));
+                "the backlog exceeded store.max-change-backlog, or the bucket was restored from a backup"));
     }
 
     /** Sends the events of one bucket. */
@@ -310,7 +312,7 @@ public final class WebhookDelivery implements AutoCloseable {
             if (failing.compareTo(timeouts.alone) < 0 || post(EventMessage.test(Instant.now())).isPresent()) {
                 return Verdict.DEFERRED;
             }
-            // The webhook may have come back between the two.
+            // The webhook may have recovered between the failure and the test event.
             if (post(message).isPresent()) {
                 return stops() ? Verdict.DEFERRED : giveUp(event, refusal.get(), failing);
             }
@@ -323,12 +325,12 @@ public final class WebhookDelivery implements AutoCloseable {
         Change change = event.change;
         listener.missed(webhook, new MissedEvent(change.time(), change.container().value(),
                 change.event().orElseThrow().title() + " " + change.slot().orElseThrow().key(),
-                "%s; tried %d times in %s, while it took others".formatted(reason, event.tries + 1,
+                "%s; tried %d times in %s, while it accepted other events".formatted(reason, event.tries + 1,
                         DurationText.written(failing))));
         return Verdict.DEAD;
     }
 
-    /** Returns why the webhook did not accept it. */
+    /** Posts a message, and returns the error if it was not accepted. */
     private Optional<String> post(byte[] message) {
         if (stops()) {
             return Optional.of("delivery has stopped");

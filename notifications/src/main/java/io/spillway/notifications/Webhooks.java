@@ -30,15 +30,15 @@ import io.spillway.notifications.WebhookClient.CheckedAddresses;
 import io.spillway.notifications.WebhookDelivery.Timeouts;
 import io.spillway.tier.alarm.AlarmBook;
 
-/** The webhooks that operators have added, and how each of them is told of events. */
+/** Manages the configured webhooks, their deliveries and their alarms. */
 public final class Webhooks implements AutoCloseable {
-    /** A webhook that restarts is away for some seconds, which is worth no alarm. */
+    /** A receiver's restart takes a few seconds, and should not raise an alarm. */
     private static final int FAILURES_BEFORE_ALARM = 4;
     private static final int BUCKETS = 1000;
     private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
-    /** Events come within seconds; what waits for longer does so for a reason. */
+    /** Events normally arrive within seconds, so this much delay indicates a problem. */
     private static final Duration LATE = Duration.ofMinutes(15);
-    /** A start does not know whether somebody has read of what was missed. */
+    /** Missed events this recent raise their alarm again after a restart, since nobody may have seen it. */
     private static final Duration TOLD_AGAIN = Duration.ofDays(7);
 
     private final SealedWebhooks records;
@@ -48,11 +48,11 @@ public final class Webhooks implements AutoCloseable {
     private final Clock clock;
     private final Peers.Service<WebhookCalls> others;
     private final Map<String, WebhookDelivery> deliveries = new HashMap<>();
-    /** What each has answered since it last took an event. */
+    /** Each webhook's failures since it last accepted an event. */
     private final Map<String, Failures> failures = new ConcurrentHashMap<>();
     private final Set<String> late = ConcurrentHashMap.newKeySet();
 
-    /** Looks whether another node has changed them. */
+    /** Polls for webhooks that another node has changed. */
     private final PeriodicTask watch;
 
     private record Failures(int count, String reason) {}
@@ -66,15 +66,15 @@ public final class Webhooks implements AutoCloseable {
     }
 
     /**
-     * How a webhook does.
+     * A webhook's delivery status.
      *
-     * @param delivered events since the start
-     * @param waitingSeconds how old the oldest event is that it has not taken; 0 if it has all
-     * @param problem why it takes nothing now
+     * @param delivered the events delivered since startup
+     * @param waitingSeconds the age of the oldest undelivered event, or 0
+     * @param problem why deliveries are failing
      */
     public record Standing(Webhook webhook, long delivered, long waitingSeconds, Optional<String> problem) {}
 
-    /** Begins to tell all webhooks. */
+    /** Starts delivery to all webhooks. */
     public Webhooks(SealedWebhooks records, EventDirectory directory, AlarmBook alarms, String region, Peers peers,
             Clock clock) {
         this.records = records;
@@ -104,7 +104,7 @@ public final class Webhooks implements AutoCloseable {
         this.watch = PeriodicTask.of("webhook-reload", LOOK_EVERY, this::takeOver).start();
     }
 
-    /** Tells those that were added or changed on another node, in case this one leads next. */
+    /** Applies webhook changes made on another node, in case this node becomes the leader. */
     private synchronized void takeOver() {
         for (Webhook webhook : records.list()) {
             WebhookDelivery known = deliveries.get(webhook.name());
@@ -130,7 +130,7 @@ public final class Webhooks implements AutoCloseable {
         new Told().clear(name);
     }
 
-    /** All of them, by name. */
+    /** Returns the status of all webhooks, sorted by name. */
     public synchronized List<Standing> list() {
         return records.list().stream().map(this::standing).toList();
     }
@@ -163,7 +163,7 @@ public final class Webhooks implements AutoCloseable {
      *         network and that is not permitted
      */
     public Standing put(Webhook webhook) {
-        // Names may take long to resolve, and others want to look at the list.
+        // Validate outside the lock, because a slow DNS lookup would block listings.
         validate(webhook);
         return keep(webhook);
     }
@@ -190,7 +190,7 @@ public final class Webhooks implements AutoCloseable {
         return standing(webhook);
     }
 
-    /** Forgets a webhook, unless a bucket's rules name it. */
+    /** Removes a webhook, unless a bucket's rules name it. */
     public synchronized void remove(String name) throws WebhookException, ObjectStoreException {
         require(name);
         List<String> buckets = new ArrayList<>();
@@ -207,7 +207,7 @@ public final class Webhooks implements AutoCloseable {
         }
         end(name);
         records.remove(name);
-        // Buckets that were removed wait for it still.
+        // Deleted buckets may still hold events for this webhook.
         ChangeLog log = directory.changeLog();
         String follower = NotificationRule.follower(name);
         for (ContainerRef bucket : log.pending(follower, Optional.empty(), BUCKETS)) {
@@ -215,18 +215,18 @@ public final class Webhooks implements AutoCloseable {
         }
     }
 
-    /** Sends a test event. If the webhook takes it, alarms about it end. */
+    /** Sends a test event, and clears the webhook's alarms if it is accepted. */
     public void test(String name) throws WebhookException {
         try (WebhookClient client = new WebhookClient(require(name), 1, WebhookClient.ANSWER)) {
             client.post(EventMessage.test(clock.instant()));
             new Told().clear(name);
             List<Boolean> _ = others.atOthers(node -> node.clearAlarms(name));
         } catch (IOException e) {
-            throw new WebhookException("webhook " + name + " does not take events: " + e.getMessage());
+            throw new WebhookException("webhook " + name + " does not accept events: " + e.getMessage());
         }
     }
 
-    /** What a webhook will never get, and why; newest first. */
+    /** Returns the events that a webhook will never receive, newest first. */
     public List<MissedEvent> missed(String name) throws WebhookException {
         return records.missed(require(name).name());
     }
@@ -243,7 +243,7 @@ public final class Webhooks implements AutoCloseable {
         deliveries.clear();
     }
 
-    /** Turns what deliveries meet into alarms and the list of what was missed. */
+    /** Turns delivery failures into alarms and records of missed events. */
     private final class Told implements WebhookDelivery.Listener {
         @Override
         public void missed(Webhook webhook, MissedEvent event) {
@@ -263,7 +263,7 @@ public final class Webhooks implements AutoCloseable {
                     (before, _) -> new Failures(before.count + 1, reason));
             if (now.count >= FAILURES_BEFORE_ALARM) {
                 alarms.raise("webhook " + webhook.name(), "accepts no events: " + reason
-                        + ". They wait, and are sent when it does; try: spillway webhook test " + webhook.name());
+                        + ". Events are queued until it recovers; try: spillway webhook test " + webhook.name());
             }
         }
 
@@ -283,7 +283,7 @@ public final class Webhooks implements AutoCloseable {
                 }
             } else if (late.add(webhook.name())) {
                 alarms.raise(subject, "events have waited for more than " + LATE.toMinutes()
-                        + " minutes: it is unreachable, slow, or accepts those of some buckets only; see spillway webhook list");
+                        + " minutes: the webhook is unreachable, slow, or rejects the events of some buckets; see spillway webhook list");
             }
         }
 

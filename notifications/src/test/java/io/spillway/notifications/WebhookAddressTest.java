@@ -39,7 +39,7 @@ class WebhookAddressTest {
         Webhook webhook = new Webhook("inner", Optional.empty(), URI.create(url), false, Optional.empty());
         try (WebhookClient client = new WebhookClient(webhook, 1, WebhookClient.ANSWER)) {
             assertThatThrownBy(() -> client.post(new byte[0])).isInstanceOf(IOException.class)
-                    .hasMessageContaining("inside the network").hasMessageContaining("--inside");
+                    .hasMessageContaining("inside the network").hasMessageContaining("--allow-private");
         }
     }
 

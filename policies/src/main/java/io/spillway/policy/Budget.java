@@ -21,16 +21,16 @@ public record Budget(List<Limit> limits, ZoneId zone) {
         limits = List.copyOf(limits);
     }
 
-    /** After which time a limit begins anew. */
+    /** The period after which a limit resets. */
     public enum Period {
         DAY, MONTH
     }
 
     /**
-     * What may go in a period.
+     * The limit for one period.
      *
-     * @param most bytes, or money where there is a currency
-     * @param written as the policy has it, such as {@code 200 USD}
+     * @param most bytes, or money if there is a currency
+     * @param written the policy's text, such as {@code 200 USD}
      */
     public record Limit(Period period, double most, Optional<String> currency, String written) {
         /** How many more moves of one amount fit. One that exceeds the whole limit goes as a period's first, or it would never go. */
@@ -52,7 +52,6 @@ public record Budget(List<Limit> limits, ZoneId zone) {
         return limit.period() == Period.DAY ? day : day.withDayOfMonth(1);
     }
 
-    /** When the limit begins anew. */
     public Instant next(Limit limit, Instant instant) {
         LocalDate begin = begin(limit, instant);
         return (limit.period() == Period.DAY ? begin.plusDays(1) : begin.plusMonths(1)).atStartOfDay(zone).toInstant();

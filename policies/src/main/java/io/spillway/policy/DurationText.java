@@ -29,7 +29,10 @@ public final class DurationText {
                         duration -> duration.compareTo(LONGEST) <= 0);
     }
 
-    /** For people: {@code 7 days}, {@code 1 hour 30 minutes}. What is less than a second is left out. */
+    /**
+     * Formats a duration for display, as in {@code 7 days} or {@code 1 hour 30 minutes}, dropping fractions of a
+     * second.
+     */
     public static String written(Duration duration) {
         if (duration.isNegative()) {
             return "-" + written(duration.negated());

@@ -36,9 +36,11 @@ import io.spillway.policy.scope.Scope;
 public record Policy(String name, Scope applies, Optional<String> replicate, boolean strict, Schedule run,
         Window window,
         Budget budget, Duration minStay, int brake, Protection protect, List<Rule> rules) {
-    /** Far more than goes on a usual day, and far less than a mistake takes. */
+    /** The default is far above a normal day's expiries, and far below those of a mistaken rule. */
     public static final int BRAKE = 10;
-    /** The name of a bucket's lifecycle configuration begins so. It borrows the rules that retain, but sets no lock. */
+    /**
+     * The name prefix of policies made from lifecycle configurations. They borrow the retention rules, but set no lock.
+     */
     public static final String LIFECYCLE = "s3-lifecycle:";
 
     public Policy {
@@ -54,7 +56,7 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
         this(name, applies, replicate, strict, run, window, budget, minStay, brake, Protection.NONE, rules);
     }
 
-    /** A policy that leaves every object of its containers where it is; a site that gets them goes on to get them. */
+    /** Returns a policy that holds every object in place. Site replication continues. */
     public static Policy holding(String name, Scope applies, Optional<String> replicate, boolean strict) {
         return new Policy(name, applies, replicate, strict, new Schedule.Every(Duration.ofDays(1)), Window.ALWAYS,
                 Budget.NONE,
@@ -83,12 +85,12 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
         return new Policy(name, applies, replicate, strict, run, window, budget, minStay, brake, other, rules);
     }
 
-    /** The policy while the rules of these names make room. */
+    /** Returns this policy with the named capacity rules active. */
     public Policy pressed(Set<String> names) {
         return with(rule -> names.contains(rule.name()) ? rule.pressed() : rule);
     }
 
-    /** The same policy, where each of these rules matches only what fulfils its bound too. */
+    /** Returns this policy with each named rule restricted by its additional predicate. */
     public Policy narrowed(Map<String, Predicate> bounds) {
         return with(rule -> bounds.containsKey(rule.name())
                 ? new Rule(rule.name(), Predicate.and(List.of(rule.when(), bounds.get(rule.name()))), rule.then(), rule
@@ -98,7 +100,7 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
 
     private Policy with(UnaryOperator<Rule> change) {
         List<Rule> changed = rules.stream().map(change).toList();
-        // Asked for each object, and hardly any policy makes room.
+        // This runs for each object, and few policies have capacity rules.
         return changed.equals(rules)
                 ? this
                 : new Policy(name, applies, replicate, strict, run, window, budget, minStay, brake, protect, changed);
@@ -141,7 +143,7 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
         return conditions().flatMap(Predicate::folderDepths).distinct().toList();
     }
 
-    /** What rules ask of folders. */
+    /** Returns the folder statistics that the rules' conditions use. */
     public Stream<Folder.Figure> folderFigures() {
         return conditions().flatMap(Predicate::leaves).filter(leaf -> leaf.folderDepths().findAny().isPresent())
                 .map(leaf -> leaf instanceof Predicate.FolderSizeIs
@@ -171,7 +173,10 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
         return name.startsWith(LIFECYCLE) ? Optional.empty() : retention(facts, now);
     }
 
-    /** Of the rules that retain a version now: compliance before governance, then the latest date, then the first. */
+    /**
+     * Returns the strongest retention that a rule gives the version now: compliance before governance, then the latest
+     * date, then the first rule.
+     */
     public Optional<Retained> retention(Facts facts, Instant now) {
         Retained longest = null;
         for (Rule rule : rules) {
@@ -194,7 +199,7 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
                         && retain.date().origin().fact() == ElapsedFact.FILE_AGE);
     }
 
-    /** What a query over one container selects so that no current version is missed that the policy does not leave alone. */
+    /** Returns a query filter that includes every current version in the container that the policy may act on. */
     public Pushdown candidates(String account, String container) {
         return Pushdown.of(Predicate.or(rules.stream().filter(rule -> !rule.isHold()).map(Rule::when).toList())
                 .inContainer(account, container));

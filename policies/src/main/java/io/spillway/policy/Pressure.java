@@ -5,9 +5,10 @@ import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Relation;
 
 /**
- * When a rule makes room: it begins where {@code from} holds, and goes on until {@code until} does.
+ * The watermarks of a capacity rule, which starts freeing space when {@code from} holds and stops when {@code until}
+ * does.
  *
- * @param objects that it may move while it makes room
+ * @param objects the objects that it may move
  */
 public record Pressure(Mark from, Mark until, Predicate objects) {
     /** A comparison of a pool's room with a constant: {@code pool.used > 0.85} or {@code pool.free < 100*GiB}. */
@@ -34,7 +35,7 @@ public record Pressure(Mark from, Mark until, Predicate objects) {
             return new Mark(fact, relation.mirrored(), value).isFull();
         }
 
-        /** As a policy writes it. */
+        /** Formats the watermark in policy syntax. */
         @Override
         public String toString() {
             return fact.written() + " " + relation.symbol() + " " + (fact == Fact.USED
@@ -43,11 +44,11 @@ public record Pressure(Mark from, Mark until, Predicate objects) {
         }
     }
 
-    /** What a policy may ask of a pool. */
+    /** Lists the pool statistics that a policy's conditions may use. */
     public enum Fact {
         /** The part of the pool that is in use, from 0 to 1. */
         USED("pool.used"),
-        /** In bytes. */
+        /** The pool's free space is measured in bytes. */
         FREE("pool.free");
 
         private final String written;
@@ -61,7 +62,7 @@ public record Pressure(Mark from, Mark until, Predicate objects) {
         }
     }
 
-    /** Whether the rule makes room now, given whether it did when it was last asked. */
+    /** Whether the rule is active now, given its previous state. */
     public boolean isOn(PoolUse pool, boolean wasOn) {
         return from.holds(pool) || (wasOn && !until.holds(pool));
     }

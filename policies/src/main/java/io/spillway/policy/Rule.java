@@ -18,22 +18,22 @@ import io.spillway.policy.predicate.UnicodeMatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One rule; names are unique in their policy.
+ * A policy rule, whose name is unique in its policy.
  *
- * @param when it matches an object; a rule that makes room matches none until a run finds that there is too little
- * @param pressure when the rule makes room; null for all others
+ * @param when the condition; a capacity rule matches nothing until a run activates it
+ * @param pressure the watermarks of a capacity rule; null for other rules
  */
 public record Rule(String name, Predicate when, Action then, @Nullable Pressure pressure) {
     public Rule(String name, Predicate when, Action then) {
         this(name, when, then, null);
     }
 
-    /** A rule that moves objects only to make room. */
+    /** Creates a rule that moves objects only to free space. */
     public static Rule underPressure(String name, Pressure pressure, Action then) {
         return new Rule(name, Predicate.never(), then, pressure);
     }
 
-    /** Holds are asked before all others, in whatever order they are written. */
+    /** Holds are evaluated before other rules, whatever their order in the file. */
     public boolean isHold() {
         return then instanceof Action.Hold;
     }
@@ -43,7 +43,9 @@ public record Rule(String name, Predicate when, Action then, @Nullable Pressure 
         return then instanceof Action.Retain;
     }
 
-    /** Until when this rule retains an object; empty if it does not match, or that date has passed. */
+    /**
+     * Returns the date until which this rule retains an object, or empty if it does not match or that date has passed.
+     */
     public Optional<Instant> retainsUntil(MemoryEvaluation object) {
         return then instanceof Action.Retain retain && matches(object) == Truth.TRUE
                 ? retain.until(object.facts()).filter(object.now()::isBefore)
@@ -68,7 +70,10 @@ public record Rule(String name, Predicate when, Action then, @Nullable Pressure 
         };
     }
 
-    /** Holds and retention are about all versions; every other rule is about current ones, unless it asks for the place. */
+    /**
+     * Holds and retention apply to all versions. Other rules apply only to current ones, unless their condition refers
+     * to the version's position.
+     */
     public boolean judges(Facts.Place place) {
         return place.isCurrent() || isHold() || retains() || when.asksForPlace();
     }
@@ -94,12 +99,12 @@ public record Rule(String name, Predicate when, Action then, @Nullable Pressure 
                 : new Pressure(pressure.from(), pressure.until(), UnicodeMatch.apply(pressure.objects(), bias)));
     }
 
-    /** The rule while it makes room. */
+    /** Returns this capacity rule in its active form. */
     Rule pressed() {
         return pressure == null ? this : new Rule(name, pressure.objects(), then, pressure);
     }
 
-    /** The same rule, if it moves bytes out, for objects that were written at least so long ago. */
+    /** Restricts a tiering rule to objects of at least this age. Other rules are returned unchanged. */
     public Rule after(Duration minStay) {
         if (minStay.isZero() || !(then instanceof Action.Tier)) {
             return this;
@@ -128,7 +133,7 @@ public record Rule(String name, Predicate when, Action then, @Nullable Pressure 
          * @param keepLocal how long the local bytes stay after the commit; zero when the rule says nothing
          */
         record Tier(String target, Duration keepLocal) implements Action {
-            /** In whatever order the two are written, it is one pair. */
+            /** Tiers to a pair of targets, whose order does not matter. */
             public static Tier both(List<String> pair, Duration keepLocal) {
                 return new Tier(String.join("+", pair.stream().sorted().toList()), keepLocal);
             }
@@ -163,7 +168,7 @@ public record Rule(String name, Predicate when, Action then, @Nullable Pressure 
          * @param requires the site that must have the object first, and keeps it
          */
         record Expire(Optional<String> requires) implements Action {
-            /** For an object that nobody needs any more. */
+            /** Expires without requiring a site replica. */
             public Expire() {
                 this(Optional.empty());
             }
@@ -209,7 +214,7 @@ public record Rule(String name, Predicate when, Action then, @Nullable Pressure 
             }
         }
 
-        /** Brings the bytes back for good. */
+        /** Moves the object's data back to local volumes. */
         record Recall() implements Action {
             @Override
             public String toString() {

@@ -9,7 +9,7 @@ import java.time.ZoneId;
 import java.time.zone.ZoneOffsetTransition;
 import java.util.stream.Stream;
 
-/** When a policy runs by the clock. It depends on nothing but the instant that it is asked about. */
+/** When a policy's scheduled runs happen. A schedule has no state. */
 public sealed interface Schedule {
     /**
      * The first run after an instant. Asked with the instant of the last run, it says what is due; an answer in the past is a
@@ -46,7 +46,7 @@ public sealed interface Schedule {
     record Daily(LocalTime at, Weekdays days, ZoneId zone) implements Schedule {
         @Override
         public Instant next(Instant after) {
-            // A day earlier than it is there: a clock that is set back over midnight shows yesterday's date again.
+            // Start one day early, because a clock that is set back over midnight repeats yesterday's date.
             return Stream.iterate(after.atZone(zone).toLocalDate().minusDays(1), date -> date.plusDays(1)).filter(
                     date -> days.days().contains(date.getDayOfWeek())).map(date -> instant(date, at, zone)).filter(
                             run -> run.isAfter(after))

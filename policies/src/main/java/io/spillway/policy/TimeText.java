@@ -74,7 +74,7 @@ public final class TimeText {
         }
     }
 
-    /** As {@link #parse(String)}, except that a day such as 2027-08-01 begins at midnight UTC. */
+    /** Parses like {@link #parse(String)}, except that a day such as 2027-08-01 begins at midnight UTC. */
     public static Optional<Instant> parseWithUtcDays(String text) {
         return parseIso(text.strip() + "T00:00:00Z").or(() -> parse(text));
     }

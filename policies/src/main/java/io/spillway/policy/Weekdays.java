@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Some days of the week, at least one. */
+/** Holds a non-empty set of days of the week. */
 public record Weekdays(Set<DayOfWeek> days) {
     public static final Weekdays ALL = new Weekdays(EnumSet.allOf(DayOfWeek.class));
 
@@ -45,7 +45,7 @@ public record Weekdays(Set<DayOfWeek> days) {
         return day.name().substring(0, 3).toLowerCase(Locale.ROOT);
     }
 
-    /** For people: {@code mon-fri}, {@code mon, wed}, {@code every day}. */
+    /** Formats the days for display, as in {@code mon-fri}, {@code mon, wed} or {@code every day}. */
     @Override
     public String toString() {
         if (days.size() == DayOfWeek.values().length) {
@@ -53,7 +53,7 @@ public record Weekdays(Set<DayOfWeek> days) {
         }
         List<String> runs = new ArrayList<>();
         for (DayOfWeek first : days) {
-            // A run begins where the day before it is missing; Sunday to Monday goes on.
+            // A range starts at a day whose predecessor is missing, and may wrap from Sunday to Monday.
             if (!days.contains(first.minus(1))) {
                 DayOfWeek last = first;
                 while (days.contains(last.plus(1))) {

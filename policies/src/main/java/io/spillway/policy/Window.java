@@ -27,7 +27,7 @@ public record Window(Weekdays days, LocalTime from, LocalTime to, ZoneId zone) {
 
     /** The first instant, from the given one on, at which the window is open: the given one itself if it is open then. */
     public Instant opens(Instant instant) {
-        // Two days earlier than it is there: one for a window that passes midnight, one for a clock that is set back over it.
+        // Start two days early: one for a window that spans midnight, and one for a clock that is set back over it.
         return Stream.iterate(instant.atZone(zone).toLocalDate().minusDays(2), date -> date.plusDays(1)).filter(
                 date -> days.days().contains(date.getDayOfWeek())).map(this::on).filter(
                         opening -> opening.until().isAfter(instant) && opening.until().isAfter(opening.from()))

@@ -1,6 +1,7 @@
 /**
- * A checked policy as a value: whom it applies to, its rules in order and what they do. Text, checking, evaluation and due
- * times have packages of their own below; nothing in this module reads a file, a clock or a network.
+ * The policy language. {@code Policy} is a validated policy: its scope, its rules in order and their actions.
+ * {@code PolicyChecker} parses and validates a policy's text, and {@code Evaluator} decides what a policy does with one
+ * object. Evaluation reads no file, clock or network.
  */
 @NullMarked
 package io.spillway.policy;

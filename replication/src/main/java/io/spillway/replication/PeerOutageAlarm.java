@@ -21,8 +21,8 @@ final class PeerOutageAlarm {
     private final Instant begun;
 
     /**
-     * @param timeout after which a site does not answer any more
-     * @param problem why nothing goes on now
+     * @param timeout the silence after which the peer counts as unreachable
+     * @param problem supplies the reason why replication is stalled
      */
     PeerOutageAlarm(SiteRoles roles, Clock clock, Duration timeout, Supplier<Optional<String>> problem) {
         this.roles = roles;
@@ -36,9 +36,11 @@ final class PeerOutageAlarm {
         T run() throws IOException;
     }
 
-    /** Does what needs the other site. If that does not answer, the error says so rather than which call has failed. */
+    /**
+     * Runs work that needs the peer. If the peer is unreachable, the error reports that rather than the failed call.
+     */
     <T> T during(Site site, Work<T> work) throws IOException {
-        // This machine may just have been woken up.
+        // Wait briefly, because this machine may have just resumed from sleep.
         long end = System.nanoTime() + SiteRoles.ASKING.toNanos();
         Optional<String> silent = now(site);
         while (silent.isPresent()) {
@@ -58,12 +60,12 @@ final class PeerOutageAlarm {
         }
     }
 
-    /** What goes behind the other site's name; empty while it answers. */
+    /** Returns the outage message, which follows the peer's name, or empty while the peer responds. */
     Optional<String> now(Site site) {
         return longerThan(timeout, site);
     }
 
-    /** The same, of a silence that has lasted for so long. */
+    /** Returns the outage message if the peer has been silent for longer than the given time. */
     Optional<String> longerThan(Duration time, Site site) {
         return last().plus(time).isBefore(clock.instant())
                 ? Optional.of(text(site, problem.get()))
@@ -85,7 +87,7 @@ final class PeerOutageAlarm {
                         + ". If it is permanently lost: spillway site remove";
             case FOLLOWS ->
                 since + ". Check whether it runs. If it is lost, fail over to this site: spillway site promote --lost";
-            // The reason says what to do once that is sure.
+            // The reason includes the remedy once one is known.
             case HANDS_OVER, RESTORED -> since;
         };
     }

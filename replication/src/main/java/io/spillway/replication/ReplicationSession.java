@@ -70,9 +70,9 @@ final class ReplicationSession implements AutoCloseable {
     private static final String LISTEN = PeerCall.PREFIX + "listen";
     private static final String FETCH = PeerCall.PREFIX + "fetch";
     private static final Duration ANSWER = Duration.ofSeconds(30);
-    /** While nothing changes here. So old may be the time up to which the other site has everything. */
+    /** The longest wait between rounds while nothing changes, which bounds the age of an idle pair's recovery point. */
     private static final Duration REST = Duration.ofMillis(500);
-    /** The first change after a rest is seldom alone. */
+    /** A short delay after an idle period lets further changes share the first one's batch. */
     private static final Duration GATHERING = Duration.ofMillis(20);
 
     private final SiteContext members;
@@ -103,7 +103,7 @@ final class ReplicationSession implements AutoCloseable {
     private Message.Age accountsAsOf = new Message.Age(0, 0);
     private Predicate<AccountName> replicatedAccounts = _ -> false;
 
-    /** @param doubt for how long it is not sure that the roles are as they were */
+    /** @param doubt how long the stored roles count as unconfirmed */
     ReplicationSession(SiteContext members, Site site, ChangeSender.Timeouts timeouts, Duration doubt) {
         this.members = members;
         this.sites = members.sites();
@@ -197,9 +197,8 @@ final class ReplicationSession implements AutoCloseable {
         }
     }
 
-    // What the site says that takes the writes.
 
-    /** Answers whether there is nothing more to say until something changes here. */
+    /** Runs one round, and returns whether there is nothing to send until the next local change. */
     private boolean round(Link link) throws IOException, ObjectStoreException {
         members.node().arriving().expire();
         roles.settle();
@@ -210,7 +209,7 @@ final class ReplicationSession implements AutoCloseable {
                 yield false;
             }
             case RESTORED -> throw new IOException(SiteRoles.restored(roles.site()));
-            // It is told.
+            // The secondary only responds to requests.
             case FOLLOWS -> true;
         };
     }
@@ -240,13 +239,12 @@ final class ReplicationSession implements AutoCloseable {
         return replicator.isQuiet();
     }
 
-    // What the site hears that follows.
 
     DivergentWrites leftBehind() {
         return leftBehind;
     }
 
-    /** Answers a call of a site that calls this one. It is sealed, and has not come before. */
+    /** Handles a call from the peer site, which has already been authenticated and checked for replay. */
     ByteBuffer[] answer(String path, ByteBuffer message) throws IOException {
         if (roles.site().role() == Role.RESTORED) {
             throw new IOException("the other site was restored from a backup, and waits for an operator");
@@ -269,7 +267,7 @@ final class ReplicationSession implements AutoCloseable {
         while (!threads.isShutdown()) {
             try {
                 if (roles.site().role() == Role.FOLLOWS) {
-                    // If the last call has failed, the other site may still wait for the answer that it brought.
+                    // If the last poll failed, the peer may still be waiting for the response that it carried.
                     ByteBuffer[] last = MessageFormat
                             .encode(System.nanoTime() - awaited < 0 ? reply : Optional.empty());
                     long before = polledRequests.get();
@@ -290,7 +288,7 @@ final class ReplicationSession implements AutoCloseable {
                     return;
                 }
             } catch (IOException | RuntimeException e) {
-                LOG.debug("the other site was not heard", e);
+                LOG.debug("polling the other site failed", e);
                 if (!Waits.sleep(Intervals.RETRY)) {
                     return;
                 }
@@ -355,12 +353,15 @@ final class ReplicationSession implements AutoCloseable {
         }
     }
 
-    /** One that somebody held up on its way would bring back what was removed since. */
+    /**
+     * Applies the primary's accounts. A delayed message is rejected, because it would restore what has been removed
+     * since.
+     */
     private synchronized Answered take(Message.Accounts accounts) throws IOException, ObjectStoreException {
-        // What is to be left behind here is no bucket that the other site has deleted.
+        // Settle the roles first, so that an unreplicated bucket is not mistaken for one that the primary deleted.
         roles.settle();
         if (accounts.as().isBefore(accountsAsOf)) {
-            return new Message.Failed("later news of the accounts has come already");
+            return new Message.Failed("a newer update of the accounts has already arrived");
         }
         accountsAsOf = accounts.as();
         replicator.chosen().keepOwn();
@@ -388,11 +389,14 @@ final class ReplicationSession implements AutoCloseable {
         return sites.find().filter(site -> site.role() == Role.FOLLOWS).map(_ -> roles.complete());
     }
 
-    /** Buckets of which the other site, chosen while this one was lost, has not told yet from where on it has written. */
+    /**
+     * Returns the buckets for which the peer, promoted while this site was down, has not yet reported where their
+     * histories diverge.
+     */
     List<ContainerName> uncompared() throws IOException {
         List<ContainerName> uncompared = new ArrayList<>();
         DirectoryStream stream = members.directory().stream();
-        // A site that was just started may not have heard yet that the other one was chosen.
+        // A site that has just started may not know yet that the peer was promoted.
         boolean unsure = roles.site().role() == Role.WRITES && roles.acting().orElseThrow().role() != Role.WRITES;
         try {
             for (ContainerEntry container : replicator.chosen().containers()) {
@@ -466,7 +470,7 @@ final class ReplicationSession implements AutoCloseable {
         }
     }
 
-    /** A primary whose secondary answers compares first. */
+    /** Returns the status of the settings. A primary first compares them, if its secondary is reachable. */
     SettingsStatus settings() throws IOException {
         if (roles.site().role() == Role.WRITES && roles.isThere()) {
             try {
@@ -512,7 +516,7 @@ final class ReplicationSession implements AutoCloseable {
         });
     }
 
-    /** The site that follows proves that it could take the writes; it is asked to, if that is the other one. */
+    /** Runs a failover drill at the secondary, whichever site that is. */
     DrillReport drill() throws IOException {
         if (roles.site().role() == Role.FOLLOWS) {
             return settings.complete(drill.run(roles.complete())).with(receiver.missing().problems())
@@ -534,7 +538,7 @@ final class ReplicationSession implements AutoCloseable {
                 }
                 case Message.Drilled _ -> {
                     if (!Waits.sleep(Intervals.PAUSE)) {
-                        throw new IOException("the appliance stops");
+                        throw new IOException("the appliance is shutting down");
                     }
                 }
                 case Message.Failed(String reason) -> throw new IOException(reason);
@@ -602,14 +606,14 @@ final class ReplicationSession implements AutoCloseable {
                 (site.role() == Role.FOLLOWS ? receiver.missing() : replicator.missing()).refused());
     }
 
-    /** The sites go their own ways, once this is closed. */
+    /** Unpairs the sites. Call it after closing this session. */
     void part(Site site) {
         replica.unpair();
         replicator.part();
         alarms.clear(site);
     }
 
-    /** Another node looks after them, once this is closed. */
+    /** Clears this node's site alarms after the session has closed, because the next leader raises its own. */
     void clearAlarms(Site site) {
         alarms.clear(site);
     }

@@ -36,11 +36,11 @@ import io.spillway.replication.stream.ChangeSender;
 import io.spillway.replication.stream.Replicator;
 
 /**
- * Copies at the secondary that outlive a deletion at the primary, because their bucket is no longer replicated. The
- * secondary reads each copy before it confirms it.
+ * Site replicas at the secondary that outlive a deletion at the primary, because their bucket is no longer replicated.
+ * The secondary reads each replica before it confirms it.
  */
 final class RetainedCopies {
-    /** Short beside what a call may take, so that a large object is read in several. */
+    /** Well below the call timeout, so a large object is read over several calls. */
     private static final Duration TURN = Duration.ofSeconds(5);
 
     private final SiteContext members;
@@ -57,9 +57,8 @@ final class RetainedCopies {
         this.replicator = replicator;
     }
 
-    // At the site that clients write to.
 
-    /** As {@link SiteCopies#look}. */
+    /** Implements {@link SiteCopies#look} at the primary. */
     Answer look(String name, ContainerRef ref, List<Generation> versions, long read) {
         Optional<Site> site = members.sites().find().filter(other -> other.name().equals(name));
         Optional<ContainerEntry> container = directory.findContainer(ref);
@@ -104,7 +103,7 @@ final class RetainedCopies {
         List<CopyClaim> asked = claims.stream().flatMap(Optional::stream).toList();
         if (!(link.say(new Message.LookAtCopies(container, asked,
                 read)) instanceof Message.Copies(List<Copy> found, long more))) {
-            return new Answer.Wait("the other site has not heard yet that the bucket is no longer replicated");
+            return new Answer.Wait("the other site does not know yet that the bucket is no longer replicated");
         }
         List<Copy> copies = new ArrayList<>();
         int next = 0;
@@ -117,16 +116,15 @@ final class RetainedCopies {
         return new Answer.Looked(ChangeSender.FOLLOWER, copies, more);
     }
 
-    // At the site that follows.
 
-    /** Reads copies for some seconds, in their order, and the first one from where it was read to. */
+    /** Runs at the secondary: verifies replicas in order for a few seconds, resuming the first at its last offset. */
     Message.Answered answer(Message.LookAtCopies asked) throws ObjectStoreException {
         Optional<ContainerEntry> container = directory.findContainer(asked.container());
         if (container.isEmpty()) {
             return new Message.Copies(asked.versions().stream().map(_ -> Copy.MISSING).toList(), 0);
         }
         if (!directory.stream().keepsCopy(asked.container(), ChangeSender.FOLLOWER)) {
-            return new Message.Failed("changes of the bucket may still come");
+            return new Message.Failed("the bucket may still receive replicated changes");
         }
         long end = System.nanoTime() + TURN.toNanos();
         List<Copy> copies = new ArrayList<>();
@@ -147,9 +145,9 @@ final class RetainedCopies {
                 } catch (IOException | ObjectStoreException e) {
                     copy = Copy.UNREADABLE;
                     damaged = true;
-                    members.alarms().raise(subject, claim.version().key() + " cannot be read whole here ("
+                    members.alarms().raise(subject, claim.version().key() + " cannot be read completely here ("
                             + e.getMessage()
-                            + "), so the other site does not delete its own. Put the object there again, to have it stay there");
+                            + "), so the other site does not delete its own. To keep the object there, upload it there again");
                 }
             }
             copies.add(copy);
@@ -175,7 +173,10 @@ final class RetainedCopies {
         return found.get().modified().equals(claim.modified()) ? Copy.WHOLE : Copy.CHANGED;
     }
 
-    /** Each block is compared with its checksum, and the digest has told that these are the other site's. Answers how far it came. */
+    /**
+     * Reads a version, verifying each block's checksum, and returns the offset reached. The digest has already shown
+     * that the checksums match the peer's.
+     */
     private long read(ContainerName bucket, Generation version, long from, long end)
             throws IOException, ObjectStoreException {
         long at = from;
@@ -184,7 +185,8 @@ final class RetainedCopies {
             try (ObjectContent content = members.reader().get(context,
                     new ObjectRef(bucket, version.key(), Optional.of(version.version())))) {
                 members.requireKey(context, content.stat());
-                // Authentication tags make it longer than the version. The turn that passes that length reads to the end.
+                // Authentication tags make the stored data longer than the version. The call that passes that length
+                // reads to the end.
                 content.select(new ByteRange(at, Envelope.storedSize(content.stat()) - at));
                 ByteBuffer buffer = ByteBuffer.allocate(ObjectContent.PREFERRED_BUFFER);
                 int count = content.read(buffer);
@@ -197,7 +199,7 @@ final class RetainedCopies {
                 }
             }
             if (at < version.length()) {
-                throw new IOException("it ends early");
+                throw new IOException("the object is truncated");
             }
         }
         return at;

@@ -21,11 +21,11 @@ import io.spillway.replication.stream.Replicator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The alarms about the other site, since nobody looks at a status all day. */
+/** Raises and clears the alarms about site replication. */
 final class SiteAlarms {
     private static final Logger LOG = LoggerFactory.getLogger(SiteAlarms.class);
 
-    /** Nobody waits for it, and where something is left behind it asks the other site. */
+    /** Releasing change logs is not urgent, and may need calls to the peer. */
     private static final Duration TIDYING = Duration.ofMinutes(1);
 
     private final SiteContext members;
@@ -72,7 +72,7 @@ final class SiteAlarms {
             try {
                 leftBehind.forgetChanges();
             } catch (IOException | ObjectStoreException e) {
-                LOG.debug("whether anything is left behind is not known now", e);
+                LOG.debug("cannot check for left-behind writes now", e);
             }
         }
     }
@@ -105,7 +105,7 @@ final class SiteAlarms {
             alarms.raise(subject(site), (roles.complete().equals(Instant.EPOCH)
                     ? "the secondary has not received everything yet"
                     : "the secondary is complete up to " + SiteRoles.second(roles.complete()) + " only")
-                    + "; spillway site status tells why");
+                    + "; spillway site status shows why");
         } else {
             alarms.clear(subject(site));
         }
@@ -114,8 +114,7 @@ final class SiteAlarms {
     private void lookAtLate(Site site, Instant late) {
         long waiting = replicator.lateSince(late);
         if (waiting > 0) {
-            alarms.raise(ofLate(site), waiting + " objects or more have no bytes there; spillway site status names them"
-                    + " and the reasons");
+            alarms.raise(ofLate(site), waiting + " or more objects are missing their data at the secondary; spillway site status lists them and the reasons");
         } else {
             alarms.clear(ofLate(site));
         }
@@ -130,11 +129,11 @@ final class SiteAlarms {
         } else if (accepted.isBefore(late)) {
             alarms.raise(ofBuckets(site), "the secondary does not accept bucket " + names.getFirst()
                     + (names.size() == 1 ? "" : " and " + (names.size() - 1) + " more")
-                    + "; spillway site status tells why");
+                    + "; spillway site status shows why");
         }
     }
 
-    /** Whoever takes the writes has to look after what is in targets too. */
+    /** The primary needs write access to the targets, because it maintains their objects. */
     private void lookAtTargets(Site site) {
         List<String> names = site.role() == Role.WRITES ? members.targets().readOnly() : List.of();
         if (names.isEmpty()) {
@@ -172,14 +171,14 @@ final class SiteAlarms {
                             + "; see them with: spillway site left-behind list, then take or drop them");
         } else if (here + there > 0) {
             alarms.raise(ofLeft(site), here + there + " objects were written "
-                    + (there == 0 ? "here alone before the other site" : "at the other site alone before this one")
+                    + (there == 0 ? "only here before the other site" : "only at the other site before this one")
                     + " was promoted; see them with: spillway site left-behind list, then take or drop them");
         } else {
             alarms.clear(ofLeft(site));
         }
     }
 
-    /** Nobody watches a site that was removed, so its alarms would stand for ever. */
+    /** Clears all alarms of a site that is no longer monitored, which would otherwise stay forever. */
     void clear(Site site) {
         alarms.clear(subject(site));
         alarms.clear(ofLate(site));

@@ -50,22 +50,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This site and another one, of which one takes the writes and the other follows. Either may call the other, whatever its role: a
+ * This site and its peer, one primary and one secondary. Either may open the connections, whatever its role, because a
  * site behind a firewall cannot be called.
  *
- * <p>Of several nodes, the one that leads speaks with the other site. All that it has to know stands in the directory, so another node
- * goes on when that one is lost. The others know the roles, and hand on what the other site says to them.
+ * <p>In a cluster, the leader runs the session with the peer. All its state is in the directory, so the next leader can
+ * continue. The other nodes know the roles, and forward the peer's calls.
  */
 public final class SitePair implements AutoCloseable {
     private static final Duration INVITED = Duration.ofHours(1);
     private static final Duration ANSWER = Duration.ofSeconds(30);
-    /** The shortest token that somebody may choose. */
     private static final int TOKEN = 20;
     private static final long DOES_NOT_LEAD = -2;
     private static final Duration LOOK = Duration.ofMillis(200);
-    /** Not zero, since the former leader may have been lost while the roles changed. */
+    /** This duration is not zero, since the former leader may have failed during a role change. */
     private static final Duration NO_DOUBT = Duration.ofMillis(1);
-    /** Another node leads, and has heard the other site, in less. */
+    /** Longer than it takes to elect a leader and for it to contact the peer. */
     private static final Duration TAKING_OVER = Duration.ofSeconds(4);
     private static final String TAKES_OVER = "this site's leader has just changed; try again in a moment";
     private static final Logger LOG = LoggerFactory.getLogger(SitePair.class);
@@ -78,16 +77,19 @@ public final class SitePair implements AutoCloseable {
     private final LeaderForwarder handed;
     private final PeriodicTask watch;
     private volatile boolean closed;
-    /** When a node led last, and was sure that clients write here. */
+    /** When the cluster last had a leader that had confirmed this site as primary. */
     private Instant sure = Instant.EPOCH;
-    /** The term in which this node leads, and speaks with the other site. */
+    /** The term in which this node is the leader and runs the session. */
     private volatile long term = DOES_NOT_LEAD;
-    /** Only where this node leads. */
+    /** Null unless this node is the leader of a paired site. */
     private volatile @Nullable ReplicationSession conversation;
     private volatile @Nullable Invitation invitation;
     private volatile boolean calledItself;
 
-    /** Wrong calls do not end it: nobody guesses a token, and anybody could end an invitation then. */
+    /**
+     * Calls with a wrong token do not cancel an invitation: the token cannot be guessed, and anyone could then cancel
+     * it.
+     */
     private record Invitation(PairKey key, Instant until) {}
 
     public SitePair(SiteContext members) {
@@ -111,11 +113,11 @@ public final class SitePair implements AutoCloseable {
         try {
             followLeader();
         } catch (RuntimeException e) {
-            LOG.warn("whether this node speaks with the other site is not settled yet: {}", e.getMessage());
+            LOG.warn("the replication session could not be updated for the current leader; retrying: {}", e.getMessage());
         }
     }
 
-    /** Speaks with the other site as long as this node leads, and begins anew whenever it begins to lead. */
+    /** Starts a new session whenever this node becomes the leader, and closes it when it steps down. */
     private synchronized void followLeader() {
         long before = directory.term();
         long now = directory.leads() ? before : DOES_NOT_LEAD;
@@ -135,7 +137,7 @@ public final class SitePair implements AutoCloseable {
                 sites.find().ifPresent(current::clearAlarms);
             }
         } else {
-            // If no node led for long, the other site may have been chosen meanwhile.
+            // After a long time without a leader, the peer may have been promoted.
             converse(sure.plus(timeouts.silence()).isAfter(members.clock().instant()) ? NO_DOUBT : timeouts.silence());
             term = now;
         }
@@ -148,7 +150,7 @@ public final class SitePair implements AutoCloseable {
         }
     }
 
-    /** @param doubt for how long it is not sure that the roles are as they were */
+    /** @param doubt how long the stored roles count as unconfirmed */
     private synchronized void converse(Duration doubt) {
         ReplicationSession former = conversation;
         if (former != null) {
@@ -160,11 +162,11 @@ public final class SitePair implements AutoCloseable {
     }
 
     /**
-     * Waits for another site to add this one, which then follows.
+     * Invites another site to add this one as its secondary.
      *
-     * @param token by which that site is known; a new one if empty
-     * @return the token, which is good for an hour and once
-     * @throws IllegalStateException if this site cannot follow, or the token is easy to guess
+     * @param token authenticates that site; generated if empty
+     * @return the token, which is valid once, for an hour
+     * @throws IllegalStateException if this site cannot become a secondary, or the token is too short
      */
     public synchronized String invite(Optional<String> token) {
         requireUnused();
@@ -173,13 +175,13 @@ public final class SitePair implements AutoCloseable {
         return chosen;
     }
 
-    /** Whoever follows has the buckets and access keys of the other site, and no others. */
+    /** A secondary must start empty, because it holds only the primary's buckets and access keys. */
     private void requireUnused() {
         requireAlone();
         for (AccountName account : members.accounts()) {
             if (!members.directory().containersOf(account).isEmpty()) {
                 throw new IllegalStateException("this site has buckets, of account " + account
-                        + "; a site that is to follow begins without any");
+                        + "; a new secondary must have no buckets");
             }
             if (!members.functions().names(account + "/" + FunctionRows.MODULE).isEmpty()) {
                 throw new IllegalStateException("account " + account
@@ -193,14 +195,14 @@ public final class SitePair implements AutoCloseable {
         }
         members.keys().made(members.namespace()).ifPresent(id -> {
             throw new IllegalStateException("this site has access keys of its own, such as " + id
-                    + ", which would end when it follows; delete them first, with: spillway key delete " + id);
+                    + ", which a secondary would lose; delete them first, with: spillway key delete " + id);
         });
     }
 
     private PairKey keyOf(String token) {
         if (token.length() < TOKEN) {
             throw new IllegalStateException("an invitation has at least " + TOKEN
-                    + " characters, so that nobody guesses it; spillway site invite makes one");
+                    + " characters, so that it cannot be guessed; spillway site invite generates one");
         }
         return new PairKey(new Secret(token), members.random());
     }
@@ -225,11 +227,11 @@ public final class SitePair implements AutoCloseable {
     }
 
     /**
-     * Adds a site that waits for it. That one follows from now on.
+     * Pairs with a site that has issued an invitation, and makes it the secondary.
      *
-     * @param endpoints of its S3 ports, each of which will do: one for all its nodes, or one for each
+     * @param endpoints its S3 endpoints, any of which will do: one for all its nodes, or one for each
      * @param self what the other site calls this one
-     * @param patterns of the buckets that it gets; if empty, none of the default namespace and all of any other
+     * @param patterns the buckets to replicate; if empty, none of the default namespace and all of any other
      * @throws IOException if it cannot be reached, or does not know the token
      */
     public synchronized Site add(String name, List<URI> endpoints, String token, String self, List<String> patterns)
@@ -237,7 +239,7 @@ public final class SitePair implements AutoCloseable {
         requireAlone();
         Pairing pairing = new Pairing();
         Invitation former = invitation;
-        // If the address is that of this very site, the call comes in here, and is told so.
+        // Accept the token locally too, to detect an endpoint that points to this site.
         invitation = new Invitation(keyOf(token), members.clock().instant().plus(ANSWER));
         calledItself = false;
         try (PeerSiteClient link = new PeerSiteClient(endpoints, keyOf(token))) {
@@ -262,33 +264,33 @@ public final class SitePair implements AutoCloseable {
     }
 
     /**
-     * Says which buckets the other site gets. What it has of others stays there, and changes no more.
+     * Sets which buckets are replicated. The peer keeps its replicas of other buckets unchanged.
      *
-     * @param strict buckets in which no change may pass an earlier one, as in a backup repository, whose small files point to large
-     *     ones. There, one object that cannot be sent holds up all that came later.
-     * @param again names of buckets that were taken out by {@link #end}, or from which objects expired because the other site has them.
-     *     No pattern means those, since the other site deletes what is missing here when it follows the bucket again.
+     * @param strict buckets whose changes must stay in order, as in a backup repository whose small files point to
+     *     large ones. There, one object that cannot be sent blocks all later ones.
+     * @param again buckets to resume that were excluded by {@link #end}, or from which objects expired because the peer
+     *     has them. Patterns never match those, because resuming makes the peer delete what is missing here.
      */
     public Site replicate(List<String> patterns, List<String> strict, List<String> again) throws IOException {
         return conversation().replicate(patterns, strict, again, _ -> true);
     }
 
-    /** Names of the buckets that the other site gets now, and would get no longer if {@link #replicate} named these patterns. */
+    /** Returns the buckets that would stop replicating if {@link #replicate} were given these patterns. */
     public List<String> ending(List<String> patterns) throws IOException {
         return conversation().ending(patterns);
     }
 
     /**
-     * Takes buckets out. The other site keeps what it has of them, and no pattern or policy means them until {@link #replicate} names
-     * them to be replicated again.
+     * Stops replicating buckets. The peer keeps its replicas, and no pattern or policy selects them until
+     * {@link #replicate} resumes them by name.
      *
-     * @throws IOException if one of them is not replicated; nothing is done then
+     * @throws IOException if one of them is not replicated; nothing changes then
      */
     public void end(List<String> buckets) throws IOException {
         conversation().end(buckets);
     }
 
-    /** What the other site has of objects here, and keeps whatever happens to them. */
+    /** Returns the port that verifies the site replicas which the peer retains even after a deletion here. */
     public SiteCopies copies() {
         return (site, container, versions, read) -> {
             ReplicationSession now = conversation;
@@ -298,7 +300,7 @@ public final class SitePair implements AutoCloseable {
         };
     }
 
-    /** Buckets that the other site gets by the {@link BucketSelector}. */
+    /** Returns the buckets that the {@link BucketSelector} selects for replication. */
     public Set<ContainerRef> chosen() {
         return sites.find().map(site -> members.accounts().stream()
                 .flatMap(account -> members.directory().containersOf(account).stream())
@@ -307,10 +309,10 @@ public final class SitePair implements AutoCloseable {
     }
 
     /**
-     * Looks at the {@link BucketSelector} again. When this returns, nothing leaves a bucket any more that is no longer chosen. A site that
-     * follows has no say.
+     * Re-evaluates the {@link BucketSelector}. Once this returns, deselected buckets send no more changes. Does nothing
+     * at the secondary.
      *
-     * @param before what was {@link #chosen}
+     * @param before the earlier result of {@link #chosen}
      */
     public void chooseAgain(Set<ContainerRef> before) throws IOException {
         Optional<Site> site = sites.find().filter(known -> known.role() == Role.WRITES);
@@ -320,7 +322,7 @@ public final class SitePair implements AutoCloseable {
         }
     }
 
-    /** Calls the other site at another address from now on, such as that of an instance that was started again. */
+    /** Changes the peer's endpoints, for example after its instance was restarted. */
     public synchronized Site move(List<URI> endpoints) throws IOException {
         ReplicationSession _ = conversation();
         boolean settled = site().equals(sites.find());
@@ -329,7 +331,7 @@ public final class SitePair implements AutoCloseable {
         return sites.find().orElseThrow();
     }
 
-    /** Parts the two. Each keeps what it has, and takes writes. */
+    /** Unpairs the sites. Each keeps its data and accepts writes. */
     public synchronized void remove() {
         ReplicationSession former = conversation;
         if (former == null) {
@@ -345,44 +347,48 @@ public final class SitePair implements AutoCloseable {
     }
 
     /**
-     * Has this site take the writes.
+     * Fails over: promotes this site to primary.
      *
-     * @param lost whether the other site is gone, so that it need not be asked
-     * @throws IOException if the other site does not hand them over in time
+     * @param lost whether the peer is gone, so that its consent is not needed
+     * @throws IOException if the peer does not step down in time
      */
     public Site promote(boolean lost) throws IOException {
         return conversation().roles().promote(lost);
     }
 
     /**
-     * Has this site take the writes once both sites were compared and nothing differs or is missing. Clients write on meanwhile.
+     * Promotes this site once verification finds both sites identical. Clients keep writing meanwhile.
      *
-     * @return what was compared
-     * @throws IOException if something is missing here, or the other site does not hand the writes over
+     * @return the verification report
+     * @throws IOException if something is missing here, or the peer does not step down
      */
     public VerificationReport failBack() throws IOException {
         return conversation().roles().failBack();
     }
 
     /**
-     * Compares both sites, and sends again what differs. Writes go on meanwhile.
+     * Compares both sites, and resends what differs. Writes continue meanwhile.
      *
-     * @throws IOException if the other site does not answer, or takes the writes
+     * @throws IOException if the peer is unreachable, or is the primary
      */
     public VerificationReport verify() throws IOException {
         return conversation().verify();
     }
 
     /**
-     * Has the site that follows prove that it could take the writes. Replication goes on meanwhile, and no role changes.
+     * Verifies that the secondary could become primary. Replication continues, and no role changes.
      *
-     * @throws IOException if it does not answer
+     * @throws IOException if the secondary is unreachable
      */
     public DrillReport drill() throws IOException {
         return conversation().drill();
     }
 
-    /** @param compare whether a primary asks the secondary first, if that answers */
+    /**
+     * Returns the status of settings replication.
+     *
+     * @param compare whether a primary first queries the secondary, if it is reachable
+     */
     public SettingsStatus settings(boolean compare) throws IOException {
         return compare ? conversation().settings() : conversation().lastSettings();
     }
@@ -407,12 +413,12 @@ public final class SitePair implements AutoCloseable {
         conversation().changeSettings((settings, peer) -> settings.resolve(peer, setting, keep));
     }
 
-    /** Empty if this site is alone. */
+    /** Returns the replication lag, or empty if this node runs no session. */
     public Optional<ReplicationLag> lag() {
         return Optional.ofNullable(conversation).map(ReplicationSession::lag);
     }
 
-    /** What either site had alone when the other one was chosen. */
+    /** Returns the writes that either site had not replicated when the other was promoted. */
     public DivergentWrites leftBehind() {
         return Optional.ofNullable(conversation).map(ReplicationSession::leftBehind)
                 .orElseGet(() -> new DivergentWrites(members, _ -> {
@@ -420,13 +426,13 @@ public final class SitePair implements AutoCloseable {
                 }, _ -> true));
     }
 
-    /** At a site that was lost: buckets of which it is not known yet whether something in them will be left behind here. */
+    /** Returns the buckets of a former primary that have not been checked for divergent writes yet. */
     public List<ContainerName> uncompared() throws IOException {
         ReplicationSession now = conversation;
         return now == null ? List.of() : now.uncompared();
     }
 
-    /** How the two sites do; empty if this one is alone. */
+    /** Returns the pair's status, or empty if this site is unpaired. */
     public Optional<PairStatus> status() {
         return Optional.ofNullable(conversation).map(ReplicationSession::status)
                 .or(() -> sites.find().map(site -> new PairStatus(site, Optional.empty(), site.complete(), Map.of(),
@@ -476,13 +482,13 @@ public final class SitePair implements AutoCloseable {
             } catch (SealException e) {
                 throw new IOException(e.getMessage(), e);
             } catch (RuntimeException e) {
-                throw new IOException("the other site has sent what this one does not understand: " + e.getMessage(),
+                throw new IOException("the other site sent an invalid request: " + e.getMessage(),
                         e);
             }
         }
     }
 
-    /** Lets a call in that comes from the other site. Asked before its body is read. */
+    /** Authenticates a call from the peer site, before its body is read. */
     public Optional<PeerCall> admit(String path, String authorization) {
         if (!authorization.startsWith(PeerCall.SCHEME)) {
             return Optional.empty();
@@ -496,9 +502,9 @@ public final class SitePair implements AutoCloseable {
     }
 
     /**
-     * Answers a call that has come to another node.
+     * Handles a peer's call that another node has forwarded.
      *
-     * @throws IOException if this one does not lead, or does not let the call in
+     * @throws IOException if this node is not the leader, or rejects the call
      */
     public byte[] answerForOther(byte[] theirs) throws IOException {
         LeaderForwarder.Call call = LeaderForwarder.Call.decode(theirs);
@@ -521,7 +527,7 @@ public final class SitePair implements AutoCloseable {
                 : Optional.ofNullable(conversation).map(ReplicationSession::key);
     }
 
-    /** A site that was given its own address waits for the answer, and lets nobody else pair it until then. */
+    /** Detects a call from this site itself before taking the monitor, which the caller holds while it waits. */
     private Pairing.Greeting greeting(ByteBuffer message) throws IOException {
         Pairing.Greeting theirs = Cbor.decode(message, Pairing.Greeting.class);
         if (theirs.id().equals(members.self())) {
@@ -537,7 +543,7 @@ public final class SitePair implements AutoCloseable {
             throw new IOException("the invitation has been used");
         }
         try {
-            // Much may have happened since the invitation.
+            // Buckets or keys may have been created since the invitation.
             requireUnused();
         } catch (IllegalStateException e) {
             throw new IOException(e.getMessage(), e);
@@ -551,7 +557,7 @@ public final class SitePair implements AutoCloseable {
         return ByteBuffer.wrap(Cbor.encode(new Pairing.Greeting(members.self(), "", pairing.key())));
     }
 
-    /** Up to which time this site is complete, if it follows. */
+    /** Returns this site's recovery point, if it is the secondary. */
     public Optional<Instant> asOf() {
         ReplicationSession now = conversation;
         return now == null
@@ -559,18 +565,18 @@ public final class SitePair implements AutoCloseable {
                 : now.asOf();
     }
 
-    /** Whether clients may write here, and each bucket takes what they write. */
+    /** Returns whether this site and all its buckets accept client writes. */
     public boolean isPrimary() {
         return site().map(site -> site.role() == Role.WRITES).orElse(true);
     }
 
-    /** The other site, and what this one does now. */
+    /** Returns the peer site, with this site's effective role. */
     public Optional<Site> site() {
         ReplicationSession now = conversation;
         return now == null ? roles.acting() : now.roles().acting();
     }
 
-    /** The same for a client that wants to write. It waits a moment while it is not sure yet that this site takes the writes. */
+    /** Returns {@link #site} for a client write, waiting briefly while this site's primary role is unconfirmed. */
     public Optional<Site> siteForWrite() {
         long end = System.nanoTime() + TAKING_OVER.toNanos();
         Optional<Site> acting = site();

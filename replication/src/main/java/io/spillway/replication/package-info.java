@@ -1,7 +1,7 @@
 /**
- * Asynchronous replication between a primary and a secondary site. {@link io.spillway.replication.SitePair} is the entry
- * point; it runs one session with the peer, which uses the sub-packages. The directory itself produces and applies the
- * change batches.
+ * Asynchronous replication between a primary and a secondary site. {@code SitePair} is the entry point, which pairs the
+ * sites and runs one session with the peer. {@code Replicator} sends the primary's changes, and {@code SiteRoles}
+ * decides which site is primary. The directory itself produces and applies the change batches.
  */
 @NullMarked
 package io.spillway.replication;

@@ -72,7 +72,7 @@ class DivergentWritesTest extends TwoSites {
         b.put(BUCKET, "rewritten", text("at b"));
         DivergentWrites before = b.pair().leftBehind();
         assertThatThrownBy(() -> before.take(ALL_LEFT, Optional.empty(), Optional.empty()))
-                .hasMessageContaining("has not said yet what it had alone in bucket photos");
+                .hasMessageContaining("has not yet reported its unreplicated writes in bucket photos");
         assertThat(before.list(ALL_LEFT, Optional.empty()).objects()).isEmpty();
         assertThat(before.unheard(ALL_LEFT)).as("nobody knows yet what a had alone")
                 .containsExactly(new ContainerName(BUCKET));
@@ -153,7 +153,7 @@ class DivergentWritesTest extends TwoSites {
         DivergentWrites.Decided taken = b.pair().leftBehind().take(ALL_LEFT, Optional.empty(), Optional.empty());
         assertThat(taken.done()).extracting(left -> left.key().value()).containsExactly("again");
         assertThat(taken.kept()).singleElement()
-                .satisfies(kept -> assertThat(kept.reason()).contains("it is not known what clients have done"));
+                .satisfies(kept -> assertThat(kept.reason()).contains("clients may have changed it since the failover"));
         assertThat(holds(b, "first")).isFalse();
     }
 

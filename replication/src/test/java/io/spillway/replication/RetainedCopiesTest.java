@@ -179,7 +179,7 @@ class RetainedCopiesTest extends TwoSites {
         assertThat(a.pair().verify().buckets()).extracting(VerificationReport.OfBucket::name).doesNotContain(BUCKET);
         assertThat(b.contents(BUCKET)).isEqualTo(copy);
         assertThatThrownBy(() -> a.pair().replicate(List.of("*"), List.of(), List.of("new")))
-                .hasMessageContaining("no copy of a bucket new is kept apart");
+                .hasMessageContaining("bucket new has no retained site replica");
 
         // Somebody says so.
         a.pair().replicate(List.of("*"), List.of(), List.of(BUCKET));
@@ -240,7 +240,7 @@ class RetainedCopiesTest extends TwoSites {
                 .as("whoever only explains has nothing read")
                 .isEqualTo(new SiteCopies.Answer.Looked("site", List.of(SiteCopies.Copy.WHOLE), 0));
         assertThat(problems(run(a))).containsExactly(waiting(1, "site b cannot read its copy of this version whole"));
-        assertThat(b.alarms().get("copy of bucket photos")).startsWith("large cannot be read whole here (");
+        assertThat(b.alarms().get("copy of bucket photos")).startsWith("large cannot be read completely here (");
         assertThat(holds(a, "large")).isTrue();
         assertThat(holds(a, "small")).isFalse();
     }
@@ -284,8 +284,8 @@ class RetainedCopiesTest extends TwoSites {
 
         a.create(BUCKET);
         a.put(BUCKET, "new", bytes(10, 3));
-        String remedy = "bucket photos: the other site keeps the copy of a deleted bucket of this name; to have this one"
-                + " replicated, make it again under another name";
+        String remedy = "bucket photos: the other site keeps the copy of a deleted bucket of this name; to replicate this one,"
+                + " create it again under another name";
         await("a names the remedy", () -> a.pair().status().orElseThrow().problem().equals(Optional.of(remedy)));
         a.put(BUCKET, "newer", bytes(10, 3));
         Thread.sleep(Intervals.RETRY.plus(Intervals.BEAT));
@@ -393,7 +393,7 @@ class RetainedCopiesTest extends TwoSites {
         awaitEqual(b, a, OTHERS);
         assertThatThrownBy(() -> b.delete(BUCKET, "large", Optional.empty()))
                 .isInstanceOf(ObjectStoreException.ReadOnly.class)
-                .hasMessageContaining("bucket photos can be read only");
+                .hasMessageContaining("bucket photos is read-only");
         // Rules of site b, such as the bucket's own lifecycle, which came from here.
         run(b, (_, _, versions, _) -> new SiteCopies.Answer.Looked("other",
                 versions.stream().map(_ -> SiteCopies.Copy.WHOLE).toList(), 0),

@@ -270,7 +270,7 @@ class SitePairTest extends TwoSites {
         a.put(BUCKET, "points to it", bytes(10, 2));
         b.fail(SiteOnDisk.Fault.NONE);
         await("a says what all waits for", () -> a.pair().status().orElseThrow().problem().orElse("")
-                .contains("all waits for large"));
+                .contains("is blocked by large"));
         assertThat(holds(b, "points to it")).isFalse();
         await("b would do the same, unless that is for its own policies",
                 () -> byPolicy || b.pair().site().orElseThrow().strict().equals(List.of("pho*")));

@@ -16,7 +16,7 @@ record Sample(long at, Map<String, Double> values) {
     static final String LAG = "^lag";
     static final String LOCAL = "@local";
     static final String COST = "@cost";
-    /** Followed by the target's name. */
+    /** The target's name follows this prefix. */
     static final String TARGET = "@target:";
 
     static long timeOf(String line) {

@@ -71,7 +71,7 @@ public final class TimeSeries {
         unsaved.clear();
     }
 
-    /** Oldest first. Samples that a wrong clock has put into the future are left out. */
+    /** Returns the samples oldest first, except those that a wrong clock has dated in the future. */
     public List<Sample> read(Range range, long since, long now) {
         NavigableMap<Long, String> stored = stored(range, now);
         return Stream.concat(stored.tailMap(since).values().stream().map(Sample::parse),

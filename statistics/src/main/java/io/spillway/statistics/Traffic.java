@@ -29,7 +29,7 @@ public final class Traffic implements RequestObserver {
     static final String OF_ACCOUNT = "/";
     /** Bin n counts the requests that took less than 2^n microseconds, and at least half of that. */
     private static final List<String> BINS = IntStream.range(0, 33).mapToObj(bin -> "+t" + bin).toList();
-    /** What nobody collected for this long would show as a spike. */
+    /** Counts left uncollected for this long are dropped, since they would show as a spike. */
     private static final Duration STALE = Duration.ofMinutes(1);
 
     private final Map<String, LongAdder> counts = new ConcurrentHashMap<>();
@@ -38,7 +38,7 @@ public final class Traffic implements RequestObserver {
     private final Map<String, Long> reported = new HashMap<>();
     private long collected = System.nanoTime();
 
-    /** Both give this node's bytes since its start. */
+    /** Both suppliers return this node's total bytes since startup. */
     public Traffic(LongSupplier imported, LongSupplier tiered) {
         totals = Map.of(IMPORTED, imported, TIERED, tiered);
     }

@@ -52,7 +52,7 @@ public final class UsageLedger implements StateTable {
     private final KeptTexts rows;
     private final Map<Item, Sample> unsaved = new HashMap<>();
 
-    /** What a line is about. Requests have a line of their own, with an empty place. */
+    /** The key of a ledger line. Requests have their own line, with an empty place. */
     record Item(String account, String place, String policy, String currency) {
         private String text() {
             return String.join("\t", account, place, policy, currency);
@@ -113,7 +113,7 @@ public final class UsageLedger implements StateTable {
         return StateKind.USAGE_LEDGER;
     }
 
-    /** One entry for each month. */
+    /** Returns the namespace's ledger, with one entry per month. */
     @Override
     public Map<String, String> read(NamespaceName namespace) {
         Map<String, String> months = new HashMap<>();

@@ -1,5 +1,6 @@
 /**
- * The history behind the dashboard's charts: the leader samples all nodes and keeps a bounded, replicated time series.
+ * The history behind the dashboard's charts. On the leader, {@code Statistics} samples all nodes, {@code TimeSeries}
+ * stores a bounded, replicated history, and {@code UsageLedger} records each account's monthly usage.
  */
 @NullMarked
 package io.spillway.statistics;

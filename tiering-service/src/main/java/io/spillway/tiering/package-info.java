@@ -1,6 +1,7 @@
 /**
- * The control plane of tiering: targets, policies, backups, costs and encryption keys as operators manage them. The
- * tiering engine moves the bytes. Plain Java, without a framework or a vendor SDK.
+ * The control plane of tiering: targets, policies, backups, costs and encryption keys. {@code TargetAdministration}
+ * adds and changes targets, {@code PolicyRegistry} holds the compiled policies, and {@code PolicyScheduler} runs them.
+ * The tiering engine moves the bytes. No framework or vendor SDK belongs here.
  */
 @NullMarked
 package io.spillway.tiering;

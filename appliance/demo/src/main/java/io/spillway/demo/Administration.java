@@ -42,7 +42,7 @@ final class Administration implements AutoCloseable {
         this.client = client;
     }
 
-    /** Of the appliance on this data directory, over TLS if it speaks that. */
+    /** Connects to the appliance that runs on this data directory, over TLS if enabled. */
     static Administration of(Path data) throws DemoException {
         try {
             RunFile running = RunFile.read(data).orElseThrow(() -> new DemoException("no appliance runs on " + data));
@@ -56,7 +56,7 @@ final class Administration implements AutoCloseable {
         return client.call(TargetCalls.add(cloud.request(name)));
     }
 
-    /** What the policy would change; the plan is complete. */
+    /** Plans the policy change and waits for the complete plan. */
     PlanAnswer plan(String policy) throws UnreachableException, RefusedException, DemoException, InterruptedException {
         PlanAnswer plan = client.call(PolicyCalls.startPlan(policy));
         while (plan.state().equals("running")) {
@@ -69,7 +69,6 @@ final class Administration implements AutoCloseable {
         return plan;
     }
 
-    /** Puts in force what was planned. */
     void apply(PlanAnswer plan) throws UnreachableException, RefusedException {
         client.execute(PolicyCalls.applyPlan(plan.plan()));
     }
@@ -89,7 +88,7 @@ final class Administration implements AutoCloseable {
                 .mapToLong(ActivityAnswer::bytes).sum();
     }
 
-    /** Answers a token by which a node can join. */
+    /** Returns a join token for a new node. */
     String inviteNode(Map<String, String> wish) throws UnreachableException, RefusedException {
         return client.call(ClusterCalls.invite(wish))
                 .token();
@@ -111,12 +110,12 @@ final class Administration implements AutoCloseable {
         return client.call(ClusterCalls.nodes());
     }
 
-    /** Has the appliance wait for another one that it is to follow; answers the invitation. */
+    /** Prepares this appliance to become a secondary site, and returns the invitation. */
     String inviteSite() throws UnreachableException, RefusedException {
         return client.call(SiteCalls.invite()).token();
     }
 
-    /** Has a site that waits for it follow this one, with all its buckets. */
+    /** Adds a secondary site and replicates all buckets to it. */
     void addSite(String name, URI endpoint, String invitation, String self)
             throws UnreachableException, RefusedException {
         client.execute(SiteCalls.add(name, endpoint.toString(), invitation, self, false, List.of()));
@@ -127,7 +126,7 @@ final class Administration implements AutoCloseable {
         return client.call(SiteCalls.status());
     }
 
-    /** Has this site take the writes without asking the other one. */
+    /** Promotes this site to primary without contacting the other site. */
     void promoteWithoutTheOther() throws UnreachableException, RefusedException {
         client.execute(SiteCalls.promote(true));
     }
@@ -137,7 +136,7 @@ final class Administration implements AutoCloseable {
         return client.call(SiteCalls.verify());
     }
 
-    /** The keys of what this site alone had in a bucket when the other one was chosen. */
+    /** Returns the keys that this site had not replicated at the time of the failover. */
     Set<String> leftBehind(String bucket) throws UnreachableException, RefusedException {
         Set<String> keys = new HashSet<>();
         Map<String, String> from = Map.of("bucket", bucket);

@@ -38,7 +38,7 @@ final class ApplianceChild implements AutoCloseable {
     private static final String MAIN = "io.spillway.appliance.Main";
     private static final Pattern READY = Pattern.compile("ready s3=(\\S+) admin=(\\S+) data=.*");
     private static final Pattern PAGES = Pattern.compile("pages (\\S+).*");
-    /** Some seconds; a machine that does much else at the time may take minutes. */
+    /** Startup takes seconds, but may take minutes on a busy machine. */
     private static final long START_SECONDS = 300;
     /** By default, a local copy is released an hour after its move. */
     private static final List<String> SETTINGS = List.of("tier.release-grace=0s", "tier.interval=1s");
@@ -61,14 +61,12 @@ final class ApplianceChild implements AutoCloseable {
     }
 
     /**
-     * How it is started.
+     * The arguments that start a node.
      *
-     * @param log where it says what goes on
-     * @param credentials the file with the key that its clients use
-     * @param more words of the command
+     * @param credentials the file with its clients' access key
      */
     record Launch(Path data, Path log, Path credentials, String s3, String admin, List<Object> more) {
-        /** On the ports of an appliance, or any where those are taken. */
+        /** Uses the default ports, or any free ports if those are taken. */
         static Launch on(DemoFolder folder) {
             return ofNode(1, folder.appliance(), folder.log(), folder.credentials());
         }
@@ -81,7 +79,7 @@ final class ApplianceChild implements AutoCloseable {
                     free ? HOST + ":" + (port + 1) : ANY_PORT, List.of());
         }
 
-        /** For the first start alone. */
+        /** Sets extra arguments, which apply to the first start only. */
         Launch with(List<Object> words) {
             return new Launch(data, log, credentials, s3, admin, words);
         }
@@ -124,13 +122,13 @@ final class ApplianceChild implements AutoCloseable {
         }
     }
 
-    /** Starts it and returns when it serves. */
+    /** Starts a node and waits until it is ready. */
     static ApplianceChild start(Children children, Launch launch)
             throws DemoException, CredentialsException, InterruptedException {
         return start(children, List.of(launch)).getFirst();
     }
 
-    /** Starts several at once and returns when all serve. */
+    /** Starts several nodes concurrently and waits until all are ready. */
     static List<ApplianceChild> start(Children children, List<Launch> launches)
             throws DemoException, CredentialsException, InterruptedException {
         try {
@@ -184,14 +182,14 @@ final class ApplianceChild implements AutoCloseable {
         child.kill();
     }
 
-    /** Starts it again, once it is gone, on the same data at the same addresses. */
+    /** Restarts a stopped node with the same data directory and addresses. */
     ApplianceChild startAgain(Children children) throws DemoException, CredentialsException, InterruptedException {
         close();
         return start(children, new Launch(launch.data(), launch.log(), launch.credentials(), address(s3Address),
                 address(adminAddress), List.of()));
     }
 
-    /** Closes the clients; the appliance goes on. */
+    /** Closes the clients and leaves the appliance running. */
     @Override
     public void close() {
         s3.close();
@@ -213,7 +211,7 @@ final class ApplianceChild implements AutoCloseable {
         return pages.matches() ? pages.group(1) : adminAddress.toString();
     }
 
-    /** The next line that it prints, or nothing if it ended before. */
+    /** Returns the next line of output, or an empty string if the process has exited. */
     private static String line(Process process) throws DemoException, InterruptedException {
         BufferedReader output = process.inputReader();
         CompletableFuture<@Nullable String> line = CompletableFuture.supplyAsync(() -> {
@@ -233,7 +231,7 @@ final class ApplianceChild implements AutoCloseable {
         }
     }
 
-    /** What a process said last, which tells why it ended. */
+    /** Returns the last line of a log, which explains why its process exited. */
     static String lastLine(Path log) throws IOException {
         List<String> lines = Files.exists(log) ? Files.readAllLines(log) : List.of();
         return lines.stream().filter(line -> !line.isBlank()).reduce((_, last) -> last).orElse("its log is empty");

@@ -29,7 +29,7 @@ record ArchiveCheck(S3Connection s3, SourceTree source, Narration narration, lon
     /** An error names at most this many files. */
     private static final int SHOWN = 5;
 
-    /** What the listing shows in another storage class. */
+    /** Counts the objects and bytes that are listed in a class other than STANDARD. */
     static Volume tiered(S3Connection s3) throws DemoException {
         LongAdder count = new LongAdder();
         LongAdder bytes = new LongAdder();
@@ -120,7 +120,7 @@ record ArchiveCheck(S3Connection s3, SourceTree source, Narration narration, lon
         boolean agrees(ObjectName name, Seen seen) throws DemoException, MissingObjectException, IOException;
     }
 
-    /** Returns the number of objects, or fails at the first that differs. */
+    /** Compares every object, and fails at the first difference or if the count is wrong. */
     private void each(String what, Comparison comparison) throws DemoException {
         LongAdder listed = new LongAdder();
         try (Narration.Count count = narration.count(what, objects)) {

@@ -44,7 +44,7 @@ final class Children implements AutoCloseable {
         return child;
     }
 
-    /** Waits until the user ends the demo, which then is a good end, or returns when the child has ended by itself. */
+    /** Blocks until the user stops the demo, which counts as success, or until the child exits. */
     void stayWith(ChildProcess child) throws InterruptedException {
         staying = true;
         child.process().waitFor();
@@ -53,14 +53,14 @@ final class Children implements AutoCloseable {
         staying = false;
     }
 
-    /** Leaves the last word to the signal: what fails once it has come, fails because of it. */
+    /** Blocks forever after a signal, so that failures caused by the shutdown are not reported. */
     void awaitEndIfSignalled() throws InterruptedException {
         if (signalled) {
             new CountDownLatch(1).await();
         }
     }
 
-    /** Ends all, the last one first. */
+    /** Stops all processes in reverse order. */
     @Override
     public synchronized void close() {
         closed = true;
@@ -96,7 +96,7 @@ final class Children implements AutoCloseable {
             return process;
         }
 
-        /** SIGTERM, and SIGKILL if that was not enough; returns when it is gone. */
+        /** Sends SIGTERM, then SIGKILL after the timeout, and waits for the exit. */
         void stop() {
             process.destroy();
             try {
@@ -109,7 +109,7 @@ final class Children implements AutoCloseable {
             }
         }
 
-        /** SIGKILL, as if the machine lost it; returns when it is gone. */
+        /** Sends SIGKILL and waits for the exit. */
         void kill() throws InterruptedException {
             process.destroyForcibly().waitFor();
         }

@@ -31,7 +31,7 @@ abstract class ClusterTour implements Tour {
     final Children children;
     final SourceFiles files;
     final List<ApplianceChild> nodes = new ArrayList<>();
-    /** Where each node listens to the others. */
+    /** The cluster address of each node. */
     final List<String> addresses = new ArrayList<>();
     final Queue<StoredObject> acknowledged = new ConcurrentLinkedQueue<>();
 
@@ -62,7 +62,7 @@ abstract class ClusterTour implements Tour {
             try (ServerSocket one = new ServerSocket(0); ServerSocket _ = new ServerSocket(one.getLocalPort() + 1)) {
                 return one.getLocalPort();
             } catch (IOException | IllegalArgumentException _) {
-                // Another pair, then.
+                // Try another pair of ports.
             }
         }
     }
@@ -124,7 +124,7 @@ abstract class ClusterTour implements Tour {
         return nodes.getFirst();
     }
 
-    /** Closes the clients; the nodes go on. */
+    /** Closes the clients and leaves the nodes running. */
     @Override
     public void close() {
         nodes.forEach(ApplianceChild::close);

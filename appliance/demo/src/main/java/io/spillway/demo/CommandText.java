@@ -27,7 +27,7 @@ final class CommandText {
         }).orElse("spillway");
     }
 
-    /** A command of ours. */
+    /** Formats a {@code spillway} command. */
     String spillway(Object... arguments) {
         List<Object> all = new ArrayList<>(List.of(launcher));
         all.addAll(Arrays.asList(arguments));
@@ -50,7 +50,7 @@ final class CommandText {
         return text.toString();
     }
 
-    /** A path below the current folder without that folder. */
+    /** Makes a path relative if it is below the current folder. */
     String shorten(Path path) {
         return path.startsWith(here) && !path.equals(here) ? here.relativize(path).toString() : path.toString();
     }

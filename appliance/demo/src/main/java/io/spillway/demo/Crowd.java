@@ -7,19 +7,18 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Does the same with many things, some at a time. */
+/** Runs a task on each item of a collection, with bounded concurrency. */
 final class Crowd {
-    /** As many as a few clients would: enough for writes to share their syncs, few enough for a small machine. */
+    /** This is enough for writes to share fsyncs, and few enough for a small machine. */
     private static final int AT_A_TIME = 8;
 
     private Crowd() {}
 
-    /** What is done with one thing. */
     interface Task<T> {
         void with(T one) throws DemoException;
     }
 
-    /** Returns when all is done; after the first failure nothing more is begun, and it is thrown. */
+    /** Waits for all tasks. After a failure, starts no further task and throws that failure. */
     static <T> void each(Collection<T> things, Task<T> task) throws DemoException, InterruptedException {
         AtomicReference<Optional<DemoException>> failure = new AtomicReference<>(Optional.empty());
         ExecutorService workers = Executors.newFixedThreadPool(AT_A_TIME, Thread.ofVirtual().factory());
@@ -34,7 +33,7 @@ final class Crowd {
             }
             workers.shutdown();
             while (!workers.awaitTermination(1, TimeUnit.MINUTES)) {
-                // Each task has its client's own limits of time.
+                // Each task is bounded by its client's timeouts.
             }
         }
         if (failure.get().isPresent()) {

@@ -45,7 +45,7 @@ final class DemoCloud {
     private static final int PAGE = 1000;
 
     private final String type;
-    /** As {@code target add} names them, in its order. */
+    /** The options of {@code target add}, in order. */
     private final List<Map.Entry<String, Object>> settings;
     private final Map<String, String> credentials;
     private final Contents contents;
@@ -72,7 +72,7 @@ final class DemoCloud {
     /** Starts LocalStack, which the first time is installed, and makes a bucket with versions on it. */
     static DemoCloud localStack(Children children, DemoFolder folder, Optional<Path> home)
             throws DemoException, InterruptedException {
-        // It takes any credentials.
+        // LocalStack accepts any credentials.
         Map<String, String> credentials = Map.of("aws_access_key_id", KEY_ID, "aws_secret_access_key", KEY);
         Server server = Server.start(children, folder, home, "localstack", "/_localstack/health");
         try (S3Client client = S3Connection.client(server.endpoint(), credentials)) {
@@ -125,7 +125,7 @@ final class DemoCloud {
                 Map.entry("credentials", file)), credentials, () -> listed(store));
     }
 
-    /** The real service whose prices a bill takes for it. */
+    /** Returns the provider, region and class whose prices the estimate uses. */
     String place() {
         return switch (type) {
             case "b2" -> "b2:us-west:standard";
@@ -146,7 +146,7 @@ final class DemoCloud {
         return options.toArray();
     }
 
-    /** The same as the administration API takes it. */
+    /** Returns the admin API request that adds this target. */
     Map<String, Object> request(String name) {
         Map<String, String> given = new HashMap<>();
         settings.forEach(setting -> given.put(setting.getKey(), setting.getValue().toString()));
@@ -188,11 +188,11 @@ final class DemoCloud {
         private static final long POLL_MILLIS = 200;
 
         /**
-         * Starts it at a free port, and returns when it serves.
+         * Starts the server on a free port and waits until it is ready.
          *
-         * @param name of its script, without the ending
-         * @param health the route that answers when it serves; if empty, it serves once it has printed its address
-         * @param options behind the script's own words
+         * @param name the script's name without its extension
+         * @param health the health check path; if empty, the server is ready once it prints its address
+         * @param options extra arguments for the script
          */
         static Server start(Children children, DemoFolder folder, Optional<Path> home, String name, String health,
                 String... options) throws DemoException, InterruptedException {

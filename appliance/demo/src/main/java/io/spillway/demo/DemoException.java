@@ -1,6 +1,6 @@
 package io.spillway.demo;
 
-/** The tour cannot go on, or what it shows is not as promised. The message says what, and what can be done. */
+/** A tour step or check failed. The message gives the cause and the remedy. */
 public final class DemoException extends Exception {
     public DemoException(String message) {
         super(message);

@@ -22,7 +22,7 @@ record DemoFolder(Path path) {
     /** What the two sites of a pair are called. */
     static final String FIRST_SITE = "paris";
     static final String SECOND_SITE = "lyon";
-    /** Of the largest tour. */
+    /** The number of nodes in the largest tour. */
     private static final int NODES = 6;
 
     /**
@@ -48,7 +48,6 @@ record DemoFolder(Path path) {
         }
     }
 
-    /** Whether a demo keeps its things there. */
     static boolean isOne(Path path) {
         return Files.exists(path.resolve(MARKER));
     }
@@ -108,7 +107,7 @@ record DemoFolder(Path path) {
         return path.resolve("appliance.log");
     }
 
-    /** What a cloud on this machine prints, by its script's name. */
+    /** Returns the log of the cloud simulator with this script name. */
     Path cloudLog(String cloud) {
         return path.resolve(cloud + ".log");
     }

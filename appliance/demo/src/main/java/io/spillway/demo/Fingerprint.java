@@ -9,10 +9,10 @@ import java.util.Optional;
 import io.spillway.cluster.api.digest.Digests;
 
 /**
- * What an object's bytes are known by: SHA-256, as hex.
+ * The SHA-256 digests of an object, in hex.
  *
- * @param whole of all bytes
- * @param middle of those in its {@link Middle}; of nothing, if it has none
+ * @param whole the digest of all bytes
+ * @param middle the digest of its {@link Middle}, or of no bytes for an empty object
  */
 record Fingerprint(String whole, String middle) {
     private static final int BUFFER = 64 << 10;
@@ -32,14 +32,14 @@ record Fingerprint(String whole, String middle) {
         return of(bytes, 0).whole();
     }
 
-    /** A fingerprint in the making, for bytes that pass by. */
+    /** Computes a fingerprint incrementally. */
     static final class Making {
         private final MessageDigest whole = Digests.sha256();
         private final MessageDigest middle = Digests.sha256();
         private final Optional<Middle> range;
         private long position;
 
-        /** @param size that the object is to have, which says where its middle is */
+        /** @param size the expected object size, which locates the middle range */
         Making(long size) {
             range = Middle.of(size);
         }
@@ -64,7 +64,7 @@ record Fingerprint(String whole, String middle) {
     record Middle(long first, long length) {
         private static final long LONGEST = 1 << 20;
 
-        /** None of an empty object. */
+        /** Returns the middle range, or empty for an empty object. */
         static Optional<Middle> of(long size) {
             long length = Math.clamp(size / 2, Math.min(size, 1), LONGEST);
             return length == 0 ? Optional.empty() : Optional.of(new Middle((size - length) / 2, length));

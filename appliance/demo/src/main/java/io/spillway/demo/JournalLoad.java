@@ -33,7 +33,7 @@ final class JournalLoad implements AutoCloseable {
         this.bucket = bucket;
     }
 
-    /** The same bytes for the same number. */
+    /** Returns pseudorandom bytes seeded by the number. */
     static byte[] noise(int number) {
         byte[] bytes = new byte[SIZE];
         new SplittableRandom(number).nextBytes(bytes);

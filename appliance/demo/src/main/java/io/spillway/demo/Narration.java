@@ -21,7 +21,6 @@ final class Narration {
         this.err = err;
     }
 
-    /** What happens in a step. */
     interface Work {
         void run() throws Exception;
     }
@@ -33,7 +32,7 @@ final class Narration {
         });
     }
 
-    /** Says how long it took when it is done; what fails has no time. */
+    /** Runs a step, and prints its duration if it succeeds. */
     <T> T step(String title, Callable<T> work) throws Exception {
         steps++;
         long begun = System.nanoTime();
@@ -50,7 +49,6 @@ final class Narration {
         return err;
     }
 
-    /** How long the narration has gone on. */
     String soFar() {
         return since(beginning);
     }
@@ -79,7 +77,7 @@ final class Narration {
         return new Count(what, total);
     }
 
-    /** How far something has come; may be told by several threads. */
+    /** A thread-safe progress counter. */
     final class Count implements AutoCloseable {
         private final Progress progress = new Progress(err);
         private final String what;

@@ -6,19 +6,18 @@ import io.spillway.demo.Fingerprint.Middle;
 
 /** Objects as a client sees them now. */
 interface ObjectReader {
-    /** What a listing or a HEAD tells of an object. */
+    /** An object's metadata from a listing or a HEAD. */
     record Seen(long size, String etag, String storageClass) {}
 
     /** All objects of a bucket by name. */
     Map<ObjectName, Seen> list(String bucket) throws DemoException;
 
-    /** What a HEAD tells of an object. */
     Seen head(ObjectName name) throws DemoException, MissingObjectException;
 
-    /** The fingerprint of the bytes that a GET of the whole object answers. */
+    /** Reads the whole object and returns its fingerprint. */
     Fingerprint readWhole(ObjectName name, long size) throws DemoException, MissingObjectException;
 
-    /** SHA-256 of the bytes that a GET of this range answers. */
+    /** Reads a range and returns its SHA-256. */
     String readRange(ObjectName name, Middle range) throws DemoException, MissingObjectException;
 
     /** The server reports that the object does not exist. */
@@ -28,7 +27,6 @@ interface ObjectReader {
         }
     }
 
-    /** Which object. */
     record ObjectName(String bucket, String key) {
         @Override
         public String toString() {

@@ -26,7 +26,7 @@ final class ReadBack {
         this.reader = reader;
     }
 
-    /** Every object that is not as it was put, and every one that never was. */
+    /** Returns the objects that are lost or changed, or listed but never uploaded. */
     List<Difference> differences(Collection<StoredObject> objects, Consumer<StoredObject> compared)
             throws DemoException, InterruptedException {
         List<Difference> found = Collections.synchronizedList(new ArrayList<>());

@@ -34,7 +34,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** A client of a node's S3 API, built on the unmodified AWS SDK. */
 final class S3Connection implements ObjectReader, AutoCloseable {
-    /** What S3 leaves out of the answer to a HEAD. */
+    /** S3 omits this storage class from HEAD responses. */
     private static final String STANDARD = "STANDARD";
     private static final String TYPE = "application/octet-stream";
 
@@ -65,7 +65,7 @@ final class S3Connection implements ObjectReader, AutoCloseable {
         }
     }
 
-    /** Makes the bucket and puts the files; answers what was acknowledged. */
+    /** Creates the bucket, uploads the files, and returns the acknowledged objects. */
     List<StoredObject> putAll(String bucket, List<SourceFile> files, Narration narration)
             throws DemoException, InterruptedException {
         List<StoredObject> stored = Collections.synchronizedList(new ArrayList<>());
@@ -83,7 +83,7 @@ final class S3Connection implements ObjectReader, AutoCloseable {
     StoredObject put(String bucket, SourceFile file) throws DemoException {
         ObjectName name = new ObjectName(bucket, file.key());
         AtomicReference<Sent> sent = new AtomicReference<>();
-        // The SDK asks for the bytes anew when it tries again; what it asked for last is what was stored.
+        // The SDK reopens the stream on a retry, so the last stream is the one that was stored.
         RequestBody body = RequestBody.fromContentProvider(() -> {
             Sent stream = Sent.of(file);
             sent.set(stream);
@@ -187,7 +187,6 @@ final class S3Connection implements ObjectReader, AutoCloseable {
         return new DemoException(what + ": " + why.getMessage(), why);
     }
 
-    /** A file on its way. */
     private static final class Sent extends FilterInputStream {
         private final Fingerprint.Making making;
 

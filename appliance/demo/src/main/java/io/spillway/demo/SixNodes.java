@@ -94,7 +94,7 @@ final class SixNodes extends ClusterTour {
         narration.line("%,d chunks were rebuilt.".formatted(awaitCopies(Instant.now()).made()));
     }
 
-    /** Waits until there are so many groups, and all are at rest. */
+    /** Prints the Raft groups once this many are healthy and no move is pending. */
     private void showGroups(int count) throws Exception {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         GroupsAnswer answer = nodes.getFirst().administration().groups();

@@ -72,7 +72,7 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
         return new SourceFiles(walk.files, walk.leftOut, walk.full);
     }
 
-    /** What is left out, in a phrase. */
+    /** Describes the skipped files in a phrase. */
     String leftOutText(Limits limits) {
         String reasons = leftOut.entrySet().stream().sorted(Map.Entry.comparingByKey())
                 .map(entry -> entry.getValue() + " " + entry.getKey().text).collect(Collectors.joining(", "));
@@ -89,7 +89,7 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
         for (int i = 0; i < objects; i++) {
             SourceFile file = sorted.get(i % sorted.size());
             sum += file.size();
-            // Two at least: of one alone there is no middle.
+            // Take at least two files, so that the batch can be interrupted midway.
             if (sum > most && i >= 2) {
                 break;
             }
@@ -99,7 +99,7 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
     }
 
     private static final class Walk {
-        /** Of S3. */
+        /** This is S3's limit. */
         private static final int LONGEST_KEY = 1024;
 
         private final Limits limits;

@@ -17,8 +17,8 @@ import io.spillway.demo.ObjectReader.StoredObject;
 import io.spillway.demo.SourceFiles.SourceFile;
 
 /**
- * The tour of three nodes. One becomes three, the one that leads is killed in the middle of a load, it comes back, another one is lost
- * with its disk, and a new one takes its place. Each file that was acknowledged is looked for on every node.
+ * The three-node tour: grows a cluster, kills and restarts the leader under load, and replaces a lost node. It then
+ * verifies every acknowledged file on every node.
  */
 final class ThreeNodes extends ClusterTour {
     private static final String BUCKET = "demo";
@@ -98,7 +98,7 @@ final class ThreeNodes extends ClusterTour {
         return leader.begin(DemoPolicy.NAME, Instant.now().plus(A_MONTH));
     }
 
-    /** Answers how many objects have moved when none is left. */
+    /** Waits for the run to finish, and returns the number of moved objects. */
     private static long awaitMoves(ApplianceChild survivor, RunAnswer begun) throws Exception {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {

@@ -32,17 +32,16 @@ import io.spillway.demo.ReadBack.Difference;
 import io.spillway.demo.SourceFiles.SourceFile;
 
 /**
- * The tour of two sites. The first one is killed in the middle of a load, the second one takes the writes, and the first one comes
- * back. Each file that was acknowledged is looked for.
+ * The two-site tour: kills the primary under load, fails over, and restarts the old primary. It verifies every
+ * acknowledged file.
  */
 final class TwoSites implements Tour {
     private static final String PARIS = DemoFolder.FIRST_SITE;
     private static final String LYON = DemoFolder.SECOND_SITE;
     private static final String BUCKET = "demo";
-    /** Of the load that the kill interrupts: enough that it is not over by then. */
+    /** The load is large enough to be still running at the kill. */
     private static final int OBJECTS = 2_000;
     private static final long BYTES = 64L << 20;
-    /** So much of it is acknowledged before the kill. */
     private static final int ACKNOWLEDGED = OBJECTS / 8;
     private static final long POLL_MILLIS = 50;
     /** What takes seconds may take minutes on a machine that does much else. */
@@ -58,7 +57,7 @@ final class TwoSites implements Tour {
     private ApplianceChild paris;
     /** What was acknowledged, and when. */
     private final Map<StoredObject, Instant> acknowledged = new HashMap<>();
-    /** What was on its way when the first site was killed: it may be there, and may not. */
+    /** The uploads in flight at the kill, which may or may not have been stored. */
     private final Set<ObjectName> unanswered = ConcurrentHashMap.newKeySet();
 
     private TwoSites(Terminal terminal, Children children, SourceFiles files, List<ApplianceChild> sites) {
@@ -79,7 +78,7 @@ final class TwoSites implements Tour {
     static List<ApplianceChild> startSites(Narration narration, CommandText commands, DemoFolder folder,
             Children children) throws Exception {
         return narration.step("Start two sites, paris and lyon", () -> {
-            // A site that follows has the keys of the other one.
+            // The secondary uses the primary's access keys.
             Path credentials = folder.site(PARIS).resolve("credentials");
             List<Launch> launches = List.of(
                     Launch.ofNode(1, folder.site(PARIS), folder.siteLog(PARIS), credentials),
@@ -122,9 +121,9 @@ final class TwoSites implements Tour {
     }
 
     /**
-     * Waits until the site that follows has all that was acknowledged before an instant.
+     * Waits until the secondary has every write acknowledged before an instant.
      *
-     * @param late so many objects may lack their bytes
+     * @param late the number of objects per bucket that may lack their data
      */
     static void awaitEverything(ApplianceChild primary, Instant before, int late) throws Exception {
         long end = System.nanoTime() + TIMEOUT.toNanos();
@@ -140,7 +139,7 @@ final class TwoSites implements Tour {
         }
     }
 
-    /** Answers when the first site was killed. */
+    /** Returns the time of the kill. */
     private Instant lose(List<SourceFile> batch) throws Exception {
         Map<StoredObject, Instant> answered = new ConcurrentHashMap<>();
         CountDownLatch enough = new CountDownLatch(Math.min(ACKNOWLEDGED, batch.size() / 2));
@@ -156,7 +155,7 @@ final class TwoSites implements Tour {
                 });
                 return Optional.empty();
             } catch (DemoException | InterruptedException e) {
-                // After the kill, this is how it ends.
+                // The uploads are expected to fail after the kill.
                 return Optional.of(e);
             }
         }, Thread::startVirtualThread);
@@ -174,7 +173,7 @@ final class TwoSites implements Tour {
         return killed;
     }
 
-    /** Answers what the second site knew before it was chosen. */
+    /** Fails over, and returns the secondary's status from before its promotion. */
     private SiteAnswer promote(Instant killed, SourceFile file) throws Exception {
         narration.command(spillway(LYON, "site", "promote", "--lost"));
         SiteAnswer known = chosen();
@@ -185,7 +184,7 @@ final class TwoSites implements Tour {
         return known;
     }
 
-    /** A site that was heard a moment ago is not believed to be lost. */
+    /** Retries, because promotion is refused if the primary was in contact moments ago. */
     private SiteAnswer chosen() throws Exception {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
@@ -202,7 +201,7 @@ final class TwoSites implements Tour {
         }
     }
 
-    /** Answers what the second site lacks. Only the last ones before the kill may be among them. */
+    /** Returns the objects that the secondary lacks, which may only be the last writes before the kill. */
     private Set<StoredObject> compare(SiteAnswer known, Instant killed) throws DemoException, InterruptedException {
         Instant complete = Optional.ofNullable(known.complete()).orElse(Instant.EPOCH);
         Map<ObjectName, StoredObject> stored = acknowledged.keySet().stream()
@@ -250,7 +249,7 @@ final class TwoSites implements Tour {
         awaitEverything(lyon, Instant.now(), missing.size());
         narration.command(spillway(LYON, "site", "verify"));
         ProofAnswer proof = lyon.administration().compareSites();
-        // What had begun to come to lyon when paris was killed is whole at paris alone, and stays there.
+        // Objects that were partly replicated at the kill remain complete only at paris.
         long late = proof.buckets().stream().mapToLong(ProvenAnswer::late).sum();
         if (late > missing.size()) {
             throw new DemoException("the sites differ: " + proof);
@@ -303,7 +302,7 @@ final class TwoSites implements Tour {
         return "%.1f s".formatted(time.toMillis() / 1000.0);
     }
 
-    /** Closes the clients; the sites go on. */
+    /** Closes the clients and leaves the sites running. */
     @Override
     public void close() {
         paris.close();

@@ -41,10 +41,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a request in only with a key of the role that its route {@link Needs}, and writes every change that it lets in into
- * the audit log: who, what, on what, and the result. Refused requests go to the messages, a line a minute for each caller,
- * so that no flood of them removes changes from the audit log. A route that names no role is an operator's, and so is one that does not exist:
- * strangers learn nothing from a 404. Web pages have a filter of their own, which asks for a session.
+ * Enforces the role that a route {@link Needs}, and audits each admitted change. Refusals go to the application log,
+ * once a minute per caller, so that a flood cannot evict audit entries. Unknown routes and those without a role need an
+ * operator, so a 404 reveals nothing. Dashboard pages have their own session filter.
  */
 @ServerFilter(Filter.MATCH_ALL_PATTERN)
 public final class AccessFilter implements Ordered {
@@ -52,7 +51,7 @@ public final class AccessFilter implements Ordered {
     static final String ACCOUNT = "spillway.account";
     static final String CALLER = "spillway.caller";
     private static final String KEY = "spillway.key";
-    /** What names a thing in bodies and answers. Whatever else they hold, secrets among it, is not written. */
+    /** The request and response fields that are audited. All others, including secrets, are omitted. */
     private static final Set<String> NAMES = Set.of("name", "id", "account", "accessKeyId", "role", "bucket", "prefix",
             "key",
             "method", "query", "seconds", "versions", "deleted",
@@ -72,7 +71,7 @@ public final class AccessFilter implements Ordered {
     private final PageAccess pages;
     private final OwnApi own;
     private final Optional<ClusterAudit> cluster;
-    /** By the name of the key; callers without a valid token share one. */
+    /** Tracks refused requests by key name; callers without a valid token share one entry. */
     private final Map<String, Refusals> refusals = new ConcurrentHashMap<>();
 
     AccessFilter(AdminKeys keys, SingleSignOn logins, AdminConfiguration configuration, Connections connections,

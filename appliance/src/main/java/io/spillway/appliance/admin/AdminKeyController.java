@@ -22,7 +22,7 @@ import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import org.jspecify.annotations.Nullable;
 
-/** Keys of this API itself. */
+/** Manages admin keys. */
 @Controller("/v1/admin-keys")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class AdminKeyController {
@@ -59,7 +59,7 @@ public class AdminKeyController {
         }
     }
 
-    /** Deletes a key; its token opens nothing any more. */
+    /** Deletes an admin key, which invalidates its token. */
     @Delete("/{name}")
     @Needs(Role.OPERATOR)
     void delete(@PathVariable String name) throws IOException {

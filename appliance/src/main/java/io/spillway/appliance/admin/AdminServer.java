@@ -44,9 +44,9 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /**
-     * What connections have to keep to.
+     * The timeout and TLS settings of admin connections.
      *
-     * @param timeout for a whole request to come in
+     * @param timeout the time allowed to receive a whole request
      */
     public record ConnectionRules(Duration timeout, Optional<CertificateFiles> certificate,
             Optional<SslContext> tls) implements AutoCloseable {
@@ -86,17 +86,17 @@ public final class AdminServer implements AutoCloseable {
         return context.getBean(Router.class);
     }
 
-    /** Carries out what was asked of another node. */
+    /** Returns the handler of requests forwarded by other nodes. */
     public AdminRequestHandler administration() {
         return context.getBean(OwnApi.class);
     }
 
-    /** Where it listens, with the port that port 0 became. */
+    /** Returns the server's URL with the bound port. */
     public URI address() {
         return address;
     }
 
-    /** Where the pages are, by a link that logs in once within a quarter of an hour, as whoever has this token. */
+    /** Returns a single-use dashboard login link for this token, valid for 15 minutes. */
     public URI loginLink(Secret token) {
         return address.resolve("/login?once=" + context.getBean(Sessions.class).linkFor(token.reveal()));
     }
@@ -124,7 +124,6 @@ public final class AdminServer implements AutoCloseable {
                 "micronaut.netty.event-loops.default.prefer-native-transport", false);
     }
 
-    /** What the appliance knows of itself and the cluster does not. */
     public record Facts(String version, NodeId node, URI s3, Optional<URI> swift, Path dataDirectory,
             Configuration configuration) {
         /** The S3 endpoint for a client that reaches this node as {@code host}, which replaces a wildcard address. */

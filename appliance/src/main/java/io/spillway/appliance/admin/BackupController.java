@@ -51,7 +51,7 @@ public class BackupController {
                 .filter(run -> RequestNamespace.contains(run.target())).map(BackupController::answer).toList();
     }
 
-    /** How a backup goes; the last few are known. */
+    /** Returns the progress of a recent backup. */
     @Get("/{id}")
     @Needs(Role.VIEWER)
     BackupAnswer find(@PathVariable String id) {

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class BillAnswers {
     private BillAnswers() {}
 
-    /** Of a bill that nobody has to ask for again. */
+    /** Converts a finished estimate. */
     public static BillAnswer of(Bill bill, Terms terms, long unreadRows) {
         return of(new Stage(null, "done", null, bill.objects()), bill, terms, null, unreadRows);
     }
@@ -138,7 +138,7 @@ public final class BillAnswers {
         return sums.stream().map(sum -> round(sum.amount())).toList();
     }
 
-    /** To a hundredth of a cent: small bills stay visible, and nobody sees the last digits of a division. */
+    /** Rounds to a hundredth of a cent, which keeps small bills visible and hides floating-point noise. */
     private static double round(double amount) {
         return Math.round(amount * 10_000) / 10_000.0;
     }

@@ -36,7 +36,7 @@ public class BucketController {
         this.quotas = quotas;
     }
 
-    /** The next 100 buckets behind {@code after}, by name. */
+    /** Lists up to 100 buckets in name order, starting after {@code after}. */
     @Get("/buckets")
     @Needs(Role.VIEWER)
     BucketsAnswer buckets(@Nullable @QueryValue String after) throws ObjectStoreException {
@@ -49,7 +49,7 @@ public class BucketController {
         return new BucketsAnswer(buckets, page.size() > PAGE ? buckets.getLast().bucket() : null);
     }
 
-    /** The next 100 objects behind {@code after} whose keys begin with {@code prefix}: where each is, and what comes next. */
+    /** Lists up to 100 objects with {@code prefix} after {@code after}, with their locations and next transitions. */
     @Get("/objects")
     @Needs(Role.VIEWER)
     ListingAnswer objects(@QueryValue String bucket, @Nullable @QueryValue String prefix,
@@ -61,7 +61,7 @@ public class BucketController {
                 listing.next().map(ObjectKey::value).orElse(null));
     }
 
-    /** A damaged bucket hides itself, not the others. */
+    /** Reports a damaged bucket in its own entry, so that the listing still succeeds. */
     private BucketsAnswer.Bucket answer(ContainerEntry bucket) {
         String name = bucket.name().value();
         String account = bucket.account().value();

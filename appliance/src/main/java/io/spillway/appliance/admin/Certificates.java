@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class Certificates<T> {
     private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
     private static final int MOST = 50;
-    /** In all together; one has a row for each bucket. */
+    /** A report has one row for each bucket. */
     private static final int ROWS = 10_000;
 
     private final Path file;

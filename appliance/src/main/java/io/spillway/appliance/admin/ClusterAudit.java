@@ -43,7 +43,7 @@ public final class ClusterAudit {
     private static final String OWN_CHANGES = "/audit/changes";
     private static final String ADD = "/audit/add";
     private static final String FETCH = "/audit/fetch";
-    /** What a node tells of its own log below format level 25. */
+    /** A node reports this many entries of its own audit log below format level 25. */
     private static final int CHANGES = 100;
     /** Ten seconds. */
     private static final int HEARTBEATS_PER_FETCH = 5;

@@ -34,7 +34,7 @@ import io.spillway.cluster.upkeep.Repair;
 import io.spillway.membership.ClusterMembership;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes that are one appliance. */
+/** Manages cluster membership. */
 @Controller("/v1/cluster")
 @Requires(beans = ClusterMembership.class)
 @ExecuteOn(TaskExecutors.BLOCKING)
@@ -67,7 +67,7 @@ class ClusterController {
                 .map(group -> group.id() == GroupMap.ROOT ? "root" : "metadata").orElse("storage");
     }
 
-    /** Each node makes copies, and each counts all. */
+    /** Sums the replicas created by all nodes. The other counts are already cluster-wide on each node. */
     @Nullable
     private RepairAnswer repair() {
         ClusterNode own = nodes.cluster();

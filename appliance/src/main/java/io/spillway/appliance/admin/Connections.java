@@ -32,10 +32,9 @@ import jakarta.inject.Singleton;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the connections to the administration port. When all places are taken, a new connection gets the place of an idle
- * one: first of those whose last request showed no valid token, and there from the network that has most of them. So nobody
- * locks out a token holder by opening connections. A connection has half a minute to send a whole request, and as long
- * again after each answer; then it is closed. A token holder's may rest for longer.
+ * Limits connections to the admin port. At the limit, a new connection evicts another, preferring unauthenticated ones
+ * from the network with the most, so that a flood cannot lock out administrators. A connection has 30 seconds to send
+ * each whole request; authenticated ones may idle for longer.
  */
 @Singleton
 public final class Connections implements BeanCreatedEventListener<NettyServerCustomizer.Registry> {
@@ -45,13 +44,13 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
      * and Go's after 90. Micronaut closes all after five minutes.
      */
     private static final Duration TRUSTED_IDLE = Duration.ofSeconds(270);
-    /** More places for the machine itself, for when token holders from elsewhere keep all others busy. */
+    /** Extra loopback connections, for when remote administrators occupy all others. */
     private static final int MORE_FOR_THIS_MACHINE = 32;
-    /** Who has an IPv6 address has 2^64 of them. */
+    /** An IPv6 client controls a whole /64 network. */
     private static final int IPV6_NETWORK_BYTES = 8;
 
     private final AdminServer.ConnectionRules rules;
-    /** At most {@link #MOST} and those of the machine itself. */
+    /** Holds at most {@link #MOST} open connections, plus those from the local machine. */
     private final Set<Connection> open = new HashSet<>();
 
     Connections(AdminServer.ConnectionRules rules) {
@@ -102,7 +101,7 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
         return open.add(added);
     }
 
-    /** Empty if all carry out requests of token holders. */
+    /** Returns empty if every connection is serving an authenticated request. */
     private Optional<Connection> leastNeeded() {
         Map<ByteBuffer, Long> strangers = open.stream().filter(each -> !each.trusted)
                 .collect(Collectors.groupingBy(Connection::network, Collectors.counting()));
@@ -118,7 +117,7 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
         open.remove(gone);
     }
 
-    /** All but the first two is guarded by the lock of {@link Connections}. */
+    /** The mutable fields are guarded by the lock of {@link Connections}. */
     private static final class Connection {
         private final Channel channel;
         private final InetSocketAddress client;
@@ -170,7 +169,7 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
     /** Runs while a request is awaited or coming in, and not while it is being answered. */
     private final class RequestDeadline extends ChannelDuplexHandler {
         private final Connection connection;
-        /** Requests that came in whole, less answers. A refusal may leave before its request is whole. */
+        /** Counts fully received requests minus responses. A rejection may be sent before its request is complete. */
         private int unanswered;
         private @Nullable Future<?> deadline;
 

@@ -68,7 +68,7 @@ public class EncryptionController {
         return new RecoveryAnswer(null, true, confirmed.left());
     }
 
-    /** Makes another recovery key, which is in the answer and nowhere else. The former one goes when it is confirmed. */
+    /** Creates a recovery key, which is returned only once. The old key works until the new one is confirmed. */
     @Post("/recovery/renewals")
     @Needs(Role.OPERATOR)
     RecoveryAnswer renew() throws IOException {
@@ -76,7 +76,7 @@ public class EncryptionController {
         return new RecoveryAnswer(renewed.made().text(), false, renewed.left());
     }
 
-    /** Puts another master key in place of the one of now, and begins backups that know it. */
+    /** Rotates the master key and starts new backups. */
     @Post("/master-key/renewals")
     @Needs(Role.OPERATOR)
     MasterKeyAnswer renewMasterKey() throws IOException, TierException {
@@ -85,7 +85,7 @@ public class EncryptionController {
                 keys.master().vaultKey().orElse(null));
     }
 
-    /** Answers where none has begun, a sentence each. */
+    /** Returns a message for each target whose backup did not start. */
     private List<String> backUpEverywhere() {
         List<String> left = new ArrayList<>();
         for (Described target : targets.list()) {

@@ -13,7 +13,7 @@ public final class ErrorAnswers implements ErrorResponseProcessor<ErrorAnswer> {
     @Override
     public MutableHttpResponse<ErrorAnswer> processResponse(ErrorContext context, MutableHttpResponse<?> response) {
         String message = context.hasErrors() ? context.getErrors().getFirst().getMessage() : response.reason();
-        // What we throw says all of it. What the framework finds by itself, such as a missing page, does not say where.
+        // Our own messages are complete. The framework's, such as a 404, need the method and path added.
         return response.body(
                 new ErrorAnswer(context.getRootCause().filter(cause -> cause instanceof IllegalArgumentException
                         || cause.getClass().equals(HttpStatusException.class)).isPresent()

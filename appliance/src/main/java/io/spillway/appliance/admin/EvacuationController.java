@@ -49,7 +49,7 @@ public class EvacuationController {
                 Optional.ofNullable(to).map(RequestNamespace::qualify)), to);
     }
 
-    /** Begins to move everything in {@code target} to the target {@code to}; pauses that, or lets it go on. */
+    /** Starts, pauses or resumes the evacuation of {@code target} into {@code to}. */
     @Post
     @Needs(Role.OPERATOR)
     EvacuationAnswer set(@Body Wanted wanted) throws TierException, ObjectStoreException, JobRefusedException {
@@ -61,7 +61,7 @@ public class EvacuationController {
                 new Evacuation(RequestNamespace.qualify(wanted.to()), Boolean.TRUE.equals(wanted.paused()))), null);
     }
 
-    /** Calls it off. What has moved stays there, unless a rule still names the former target. */
+    /** Cancels an evacuation. What has moved stays there, unless a rule still names the former target. */
     @Delete("/{target}")
     @Needs(Role.OPERATOR)
     void stop(@PathVariable String target) throws TierException, ObjectStoreException {

@@ -37,7 +37,7 @@ import io.spillway.tiering.recall.Recalls;
 import io.spillway.tiering.status.ObjectHistory;
 import io.spillway.tiering.status.TierStatistics;
 
-/** What rules have expired: it can be seen and brought back for a while, and a person lets go what the brake holds. */
+/** Lists, restores and purges expired objects, and releases the expiry brake. */
 @Controller("/v1/expired")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class ExpiredController {
@@ -64,7 +64,7 @@ public class ExpiredController {
         this.clock = clock;
     }
 
-    /** The buckets in which something takes room that rules have deleted. */
+    /** Lists the buckets in which expired objects still use space. */
     @Get
     @Needs(Role.VIEWER)
     List<ExpiredAnswer.Aside> buckets() throws ObjectStoreException {
@@ -86,7 +86,7 @@ public class ExpiredController {
         return recalls.bucket(RequestNamespace.bucket(bucket)).ref();
     }
 
-    /** The next ones whose keys begin with the prefix, from where the page before says. */
+    /** Lists a page of expired objects with the prefix. */
     @Get("/{bucket}")
     @Needs(Role.VIEWER)
     ExpiredAnswer list(String bucket, @Nullable @QueryValue String prefix, @Nullable @QueryValue String from)
@@ -108,7 +108,7 @@ public class ExpiredController {
                 ExpiredController::position), PAGE);
     }
 
-    /** The version, and behind it the key, which may hold anything. */
+    /** Parses a VERSION/KEY cursor. The key comes last because it may contain slashes. */
     private static Position position(String from) {
         String[] parts = from.split("/", 2);
         return new Position(Parameter.read(ObjectKey::new, parts.length == 2 ? parts[1] : ""),
@@ -126,7 +126,7 @@ public class ExpiredController {
                 .map(each -> new ExpiredAnswer.Held(each.policy(), each.version(), each.since())).toList();
     }
 
-    /** Brings back one page of what is wanted. Rules leave it alone for 30 days. */
+    /** Restores a page of expired objects, and exempts them from rules for 30 days. */
     @Post("/{bucket}/restore")
     @Needs(Role.AUTHOR)
     ExpiredAnswer.BroughtBack restore(String bucket, @Body Wanted wanted) throws ObjectStoreException {
@@ -151,7 +151,7 @@ public class ExpiredController {
                 next(page));
     }
 
-    /** Removes one page of what is wanted for good. */
+    /** Permanently deletes a page of expired objects. */
     @Post("/{bucket}/drop")
     @Needs(Role.OPERATOR)
     ExpiredAnswer.Dropped drop(String bucket, @Body Wanted wanted) throws ObjectStoreException {
@@ -164,7 +164,7 @@ public class ExpiredController {
                 asked.size() - gone.size(), next(page));
     }
 
-    /** What is meant: one key or one version of it, all keys with a prefix, or all; of one rule or of every one. */
+    /** Selects expired objects by key, version, prefix or rule; by default all. */
     @Serdeable
     record Wanted(@Nullable String key, @Nullable String version, @Nullable String prefix, @Nullable String rule,
             @Nullable String from) {
@@ -174,7 +174,7 @@ public class ExpiredController {
         }
     }
 
-    /** A person has looked: what the brake holds may expire for a while. */
+    /** Releases the bucket's expiry brake for a limited time. */
     @Post("/{bucket}/allow")
     @Needs(Role.OPERATOR)
     ExpiredAnswer.LetGo allow(String bucket, @Body Allowed allowed) throws ObjectStoreException {

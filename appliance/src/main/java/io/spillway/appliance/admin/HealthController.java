@@ -18,7 +18,7 @@ import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.membership.ClusterMembership;
 
-/** For service managers and load balancers, without a token: so it tells what is wrong by kind, and names nothing. */
+/** Health checks for service managers and load balancers. They need no token, so responses name no resources. */
 @Controller("/health")
 @ExecuteOn(TaskExecutors.BLOCKING)
 class HealthController {
@@ -34,7 +34,7 @@ class HealthController {
         this.nodes = nodes;
     }
 
-    /** Answers while the process does; one that does not wants a restart. */
+    /** Answers the liveness probe. Restart a process that does not respond. */
     @Get("/live")
     @Needs(Role.ANYONE)
     HealthAnswer live() {
@@ -55,17 +55,17 @@ class HealthController {
             }
             ClusterStatus status = view.status();
             if (status.nodes().stream().anyMatch(one -> one.node().equals(facts.node()) && one.reading() == 0)) {
-                return unready("nobody is to be sent to this node now; spillway node list tells why");
+                return unready("this node is out of service; see: spillway node list");
             }
             if (!status.writable()) {
-                return unready("the directory takes no writes; spillway status tells why");
+                return unready("the metadata is not writable; see: spillway status");
             }
             // Full volumes are full for all nodes, which would leave the load balancer together.
             return status.volumes().stream().anyMatch(volume -> volume.capacityBytes() > 0)
                     ? HttpResponse.ok(new HealthAnswer("ready"))
-                    : unready("no volume is available; spillway status tells why");
+                    : unready("no volume is available; spillway status shows why");
         } catch (ObjectStoreException _) {
-            return unready("the directory does not answer; the log tells why");
+            return unready("the metadata is unavailable; see the log");
         }
     }
 

@@ -38,7 +38,7 @@ public class HistoryController {
         this.history = history;
     }
 
-    /** Of the object's current version, or of another one. It also tells what became of an object that is not there. */
+    /** Explains the location of an object version, or how the object was deleted. */
     @Get
     @Needs(Role.VIEWER)
     HistoryAnswer history(@QueryValue String bucket, @QueryValue String key, @Nullable @QueryValue String version)
@@ -121,7 +121,7 @@ public class HistoryController {
                 prospect.policy().policy().protect().target().orElse(null));
     }
 
-    /** In whole milliseconds, not before the due one; what was always due is due since 1970 to those who read times. */
+    /** Returns the due time rounded up to a millisecond, and no earlier than 1970. */
     static Instant dueAt(Due due) {
         return due.at().isBefore(Instant.EPOCH)
                 ? Instant.EPOCH

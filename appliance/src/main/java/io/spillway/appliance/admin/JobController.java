@@ -49,7 +49,7 @@ class JobController {
     private JobAnswer job(String name) {
         ClusterNode own = nodes.cluster();
         Map<NodeId, Job.Progress> runs = Job.progress(own.registry(), name);
-        // Of this node it is known to the second.
+        // This node's live progress is newer than its stored progress.
         runs.put(nodes.self(), own.upkeep().progress().get(name));
         JobOrder order = own.upkeep().find(name).orElseThrow();
         return new JobAnswer(name, order.isPaused(), order.bytesPerSecond(), runs.entrySet().stream()
@@ -59,7 +59,7 @@ class JobController {
                 .sorted(Comparator.comparing(NodeRun::node)).toList());
     }
 
-    /** Pauses a job on all nodes, lets it go on, or says how fast it may be. */
+    /** Pauses, resumes or rate-limits a job on all nodes. */
     @Post("/{name}")
     @Needs(Role.OPERATOR)
     JobAnswer order(@PathVariable String name, @Body Wish wish) throws ObjectStoreException {
@@ -78,7 +78,7 @@ class JobController {
         return job(name);
     }
 
-    /** What is to change. */
+    /** The job settings to change. */
     @Serdeable
     record Wish(@Nullable Boolean paused, @Nullable Long bytesPerSecond) {}
 }

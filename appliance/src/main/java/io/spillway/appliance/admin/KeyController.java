@@ -119,7 +119,7 @@ public class KeyController {
         return answer(find(id));
     }
 
-    /** Removes the key for good. */
+    /** Deletes the access key permanently. */
     @Delete("/{id}")
     @Needs(Role.OPERATOR)
     KeyAnswer delete(String id) throws ObjectStoreException {
@@ -148,7 +148,7 @@ public class KeyController {
 
     private Instant in(@Nullable String duration) {
         Duration length = Parameter.read(text -> DurationText.parse(text).orElseThrow(
-                () -> new IllegalArgumentException("\"" + text + "\" is no duration; " + DurationText.REMEDY)),
+                () -> new IllegalArgumentException("\"" + text + "\" is not a valid duration; " + DurationText.REMEDY)),
                 duration);
         return clock.instant().plus(length);
     }

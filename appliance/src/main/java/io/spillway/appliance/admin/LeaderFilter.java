@@ -25,8 +25,7 @@ import io.spillway.membership.ClusterMembership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the node that leads the others answer what is asked of any of them: it runs policies, moves and repairs, and knows how they
- * do. Web pages are made here, and ask as everybody does.
+ * Forwards API requests to the leader, which runs policies, moves and repairs. Dashboard pages are rendered locally.
  */
 @ServerFilter(Filter.MATCH_ALL_PATTERN)
 @Requires(beans = ClusterMembership.class)
@@ -76,7 +75,7 @@ final class LeaderFilter implements Ordered {
         return response;
     }
 
-    /** Behind {@link AccessFilter}: strangers cost the other nodes nothing. */
+    /** Runs after {@link AccessFilter}, so that unauthenticated requests are never forwarded. */
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE + 1;

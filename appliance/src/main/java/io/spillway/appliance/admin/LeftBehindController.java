@@ -36,7 +36,7 @@ import io.spillway.replication.protocol.DivergentChangePage.Cursor;
 import io.spillway.replication.protocol.DivergentVersion;
 import io.spillway.tiering.TierException;
 
-/** What a site had alone when the other one was chosen: a person takes it into its bucket again, or drops it. */
+/** Lists, accepts and drops writes that were not replicated before a failover. */
 @Controller("/v1/site/left-behind")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class LeftBehindController {
@@ -46,7 +46,7 @@ public class LeftBehindController {
         this.pairs = pairs;
     }
 
-    /** What this site has, and what the other one has if clients write here. */
+    /** Lists this site's unreplicated writes, and on the primary also the peer's. */
     @Get
     @Needs(Role.VIEWER)
     LeftBehindAnswer list(@Nullable @QueryValue String bucket, @Nullable @QueryValue String prefix,
@@ -75,7 +75,7 @@ public class LeftBehindController {
                 .toList(), next(page.next()), unheard.stream().map(ContainerName::value).toList());
     }
 
-    /** Puts a page of them into their buckets as new objects, except what clients have written again or deleted since. */
+    /** Accepts a page of unreplicated writes as new objects, except for keys since overwritten or deleted. */
     @Post("/take")
     @Needs(Role.OPERATOR)
     LeftBehindAnswer.Decided take(@Body Chosen chosen) throws TierException {
@@ -84,7 +84,7 @@ public class LeftBehindController {
         return as.isPresent() ? answer(done(objects)) : decide(chosen, objects, DivergentChanges::take);
     }
 
-    /** Removes a page of them for good. */
+    /** Permanently deletes a page of unreplicated writes. */
     @Post("/drop")
     @Needs(Role.OPERATOR)
     LeftBehindAnswer.Decided drop(@Body Chosen chosen) throws TierException {
@@ -113,10 +113,10 @@ public class LeftBehindController {
     }
 
     /**
-     * Which ones; all if nothing is said.
+     * Selects unreplicated writes; by default all.
      *
-     * @param as the key that a single one gets instead of its own
-     * @param from where the page before has ended
+     * @param as a new key for a single object
+     * @param from the cursor from the previous page
      */
     @Serdeable
     record Chosen(@Nullable String bucket, @Nullable String key, @Nullable String prefix, @Nullable String version,
@@ -130,7 +130,7 @@ public class LeftBehindController {
                 Optional.ofNullable(chosen.version()).map(text -> Parameter.read(VersionId::new, text)));
     }
 
-    /** The site, the bucket, the version, and behind them the key, which may hold anything. */
+    /** Parses a SITE/BUCKET/VERSION/KEY cursor. The key comes last because it may contain slashes. */
     private static Optional<DivergenceCursor> place(@Nullable String from) {
         return Optional.ofNullable(from).map(text -> Parameter.read(LeftBehindController::read, text));
     }

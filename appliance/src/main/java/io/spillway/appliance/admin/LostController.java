@@ -39,7 +39,7 @@ public class LostController {
         this.versions = new LostVersions(engine.readability());
     }
 
-    /** The next lost versions by bucket, from where the page before says. */
+    /** Lists a page of lost versions in bucket order, starting at the cursor. */
     @Get
     @Needs(Role.VIEWER)
     LostAnswer lost(@Nullable @QueryValue String from) throws ObjectStoreException {

@@ -29,25 +29,24 @@ import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
 import org.jspecify.annotations.Nullable;
 
-/** How the pages of this node, and other nodes, ask its API: as everybody does, with the token of the person who asks. */
+/** Calls this node's admin API for the dashboard and other nodes, with the original caller's token. */
 @Singleton
 @Bean(preDestroy = "close")
 public final class OwnApi implements AdministrationApi, AdminRequestHandler, AutoCloseable {
     /** What all routes of the API begin with. */
     static final String ROUTES = "/v1/";
     private static final String PERSON = "X-Spillway-Person";
-    /** The node that was asked waits no longer. */
+    /** The forwarding node gives up after this time. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Set<String> ANSWERED = Set.of("content-type", "location", "www-authenticate",
             "content-disposition", "cache-control", "warning");
 
     private final Provider<EmbeddedServer> server;
     private final AdminConfiguration configuration;
-    /** Nobody else knows it, so nobody else can say that a request comes from elsewhere. */
+    /** A secret header prefix, which prevents forged client addresses. */
     private final String pages = UUID.randomUUID() + " ";
-    /** Made when somebody logs in first; all use its connections. */
+    /** Created at the first login; all sessions share its connections. */
     private @Nullable AdminClient client;
-    /** For what other nodes hand on. */
     private @Nullable HttpClient plain;
 
     OwnApi(Provider<EmbeddedServer> server, AdminConfiguration configuration) {
@@ -69,7 +68,7 @@ public final class OwnApi implements AdministrationApi, AdminRequestHandler, Aut
         return client.with(secret, Map.of(PERSON, pages + browser.getHostAddress()));
     }
 
-    /** Carries out what somebody has asked another node, which does not lead. */
+    /** Executes a request forwarded by a follower. */
     @Override
     public Answer answer(Request request) throws IOException {
         if (!request.route().startsWith(ROUTES)) {
@@ -89,7 +88,7 @@ public final class OwnApi implements AdministrationApi, AdminRequestHandler, Aut
             throw new IOException(e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("this node stops");
+            throw new InterruptedIOException("this node is shutting down");
         }
     }
 
@@ -100,7 +99,7 @@ public final class OwnApi implements AdministrationApi, AdminRequestHandler, Aut
         return plain;
     }
 
-    /** The address of whoever sent this request, or asked for the page that did. */
+    /** Returns the original client's address, also for dashboard and forwarded requests. */
     public String person(HttpRequest<?> request) {
         String said = request.getHeaders().get(PERSON);
         return said != null && said.startsWith(pages)
@@ -108,7 +107,7 @@ public final class OwnApi implements AdministrationApi, AdminRequestHandler, Aut
                 : request.getRemoteAddress().getAddress().getHostAddress();
     }
 
-    /** Who listens on all addresses is asked on the machine's own. */
+    /** Returns the API's address, with loopback in place of a wildcard. */
     private URI reachable() {
         HostPort listen = configuration.address();
         boolean all = listen.host().equals("0.0.0.0") || listen.host().equals("::");

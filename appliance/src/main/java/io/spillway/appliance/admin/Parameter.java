@@ -14,14 +14,14 @@ import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.policy.DurationText;
 import io.spillway.policy.TimeText;
 
-/** Turns what a request names into the names of the house. */
+/** Parses request parameters into domain types. */
 public final class Parameter {
     /** The first instant that has more than four digits in its year. */
     private static final Instant END = Instant.parse("+10000-01-01T00:00:00Z");
 
     private Parameter() {}
 
-    /** A name that is missing or not legal is the caller's mistake: 400 with what would be legal. */
+    /** Parses a required value, and responds with 400 if it is missing or invalid. */
     public static <T> T read(Function<String, T> name, @Nullable String text) {
         if (text == null) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
@@ -36,7 +36,7 @@ public final class Parameter {
 
     static Duration duration(String text) {
         return DurationText.parse(text).orElseThrow(() -> new HttpStatusException(HttpStatus.BAD_REQUEST,
-                "\"" + text + "\" is no duration; " + DurationText.REMEDY));
+                "\"" + text + "\" is not a valid duration; " + DurationText.REMEDY));
     }
 
     /** Until when rules leave a recalled object here: an instant, or the word {@code forever}. */
@@ -44,7 +44,7 @@ public final class Parameter {
         return RecallJobAnswer.FOREVER.equals(text) ? Optional.of(Transitions.FOREVER) : instant(text);
     }
 
-    /** In whole milliseconds, which is what the directory keeps. */
+    /** Parses a time and truncates it to milliseconds, the directory's precision. */
     public static Optional<Instant> instant(@Nullable String text) {
         if (text == null) {
             return Optional.empty();

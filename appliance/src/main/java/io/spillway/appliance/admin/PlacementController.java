@@ -85,7 +85,7 @@ public class PlacementController {
         return answer(view.explain(context(), asked));
     }
 
-    /** Makes an address by which a browser saves the object as a file. Its bytes come from the S3 port, as for everybody. */
+    /** Creates a presigned S3 URL that downloads the object. */
     @Post("/download")
     @Needs(Role.OPERATOR)
     PlacementAnswer.Download download(@Body Wanted wanted) throws ObjectStoreException {
@@ -106,7 +106,7 @@ public class PlacementController {
                 now.plus(DOWNLOAD));
     }
 
-    /** The object that is asked for, and the {@code host} by which whoever asks reaches this machine. */
+    /** Names the requested object, and the {@code host} by which the caller reaches this machine. */
     @Serdeable
     record Wanted(@Nullable String bucket, @Nullable String key, @Nullable String host) {}
 
@@ -180,7 +180,7 @@ public class PlacementController {
     }
 
     private PlacementAnswer.Remote remote(RemoteCopy copy) {
-        // Of a pair, the pointer has the fingerprints of both, which tell nobody anything.
+        // The location of a pair holds two fingerprints instead of a bucket name, so it is omitted.
         String bucket = TargetRecords.members(copy.target()).size() == 1 ? copy.bucket() : null;
         return new PlacementAnswer.Remote(copy.target(), bucket, copy.key(), copy.version().orElse(null),
                 copy.offset(), copy.stored(), encryption.isShredded(copy.key()), null);

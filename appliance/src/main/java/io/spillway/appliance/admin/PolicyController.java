@@ -60,11 +60,11 @@ import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.PolicyScheduler;
 import io.spillway.tiering.policy.RunProgress;
 
-/** Policies in force and their runs. What changes a policy stands in {@link PolicyPlanController}. */
+/** Serves the active policies and their runs. Routes that change a policy are in {@link PolicyPlanController}. */
 @Controller("/v1/policies")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class PolicyController {
-    /** How long one call may wait for a run to settle; who wants to wait longer asks again. */
+    /** A client that needs to wait longer for a run repeats the request. */
     private static final int LONGEST_WAIT_SECONDS = 30;
     private static final int MOST_VERSIONS = 50;
     private static final String PLANNED = IntentCounts.name(new TransitionState.Planned());
@@ -142,7 +142,7 @@ public class PolicyController {
         return answers;
     }
 
-    /** Lets the lifecycle rules rest of one bucket, of an account's buckets, or of all, until they are resumed. */
+    /** Pauses the lifecycle rules of a bucket, an account or all buckets. */
     @Post("/lifecycles/pause")
     @Needs(Role.AUTHOR)
     LifecycleAnswer.Paused pauseLifecycles(@Body Whose whose) throws TierException {
@@ -150,7 +150,7 @@ public class PolicyController {
         return new LifecycleAnswer.Paused(policies.lifecycles().paused(), List.of());
     }
 
-    /** Ends one pause. The answer names others that some of these buckets are still under. */
+    /** Resumes lifecycle rules, and reports other pauses that still apply. */
     @Post("/lifecycles/resume")
     @Needs(Role.AUTHOR)
     LifecycleAnswer.Paused resumeLifecycles(@Body Whose whose) throws TierException {
@@ -201,7 +201,7 @@ public class PolicyController {
         }
     }
 
-    /** Stops its runs until it is resumed. Its holds stay. */
+    /** Pauses a policy's runs. Its holds remain in effect. */
     @Post("/{policy}/pause")
     @Needs(Role.AUTHOR)
     PolicyAnswer pause(@PathVariable String policy) throws TierException {
@@ -216,7 +216,7 @@ public class PolicyController {
         return show(policy);
     }
 
-    /** Its last hundred runs, newest first. */
+    /** Lists a policy's last 100 runs, newest first. */
     @Get("/{policy}/runs")
     @Needs(Role.VIEWER)
     List<RunAnswer> history(@PathVariable String policy) {
@@ -224,14 +224,14 @@ public class PolicyController {
                 .map(run -> answer(run, IntentCounts.NONE, null, List.of())).toList();
     }
 
-    /** Runs it now; {@code note} says what that waits for, if it does. */
+    /** Starts a policy run; {@code note} explains any delay. */
     @Post("/{policy}/runs")
     @Needs(Role.AUTHOR)
     AskedAnswer run(@PathVariable String policy, @Body NewRun request) throws TierException {
         PolicyScheduler.Asked asked = runs.ask(RequestNamespace.policy(policy), Parameter.instant(request.at()));
         String note = asked.behind().map(before -> "run " + before.number() + " of the policy is still running; run "
                 + asked.run().number() + " follows it").orElse(asked.joined()
-                        ? "run " + asked.run().number() + " was waiting already and is taken"
+                        ? "run " + asked.run().number() + " was already queued and covers this request"
                         : null);
         return new AskedAnswer(answer(asked.run(), IntentCounts.NONE, null, List.of()), note);
     }
@@ -243,7 +243,7 @@ public class PolicyController {
         return answer(found, counts(found), null, List.of());
     }
 
-    /** Waits a while for the end of what is open and due at the run's instant; {@code settled} tells whether it came. */
+    /** Waits up to a timeout for the run's pending and due moves; {@code settled} reports whether they finished. */
     @Post("/{policy}/runs/{run}/settle")
     @Needs(Role.AUTHOR)
     public RunAnswer settle(@PathVariable String policy, @PathVariable long run, @Body Patience patience)
@@ -265,7 +265,9 @@ public class PolicyController {
         return answer(found, counts, settled, waitsFor);
     }
 
-    /** Times that moves wait for. Nobody waits for these at the command line: they may be days away. */
+    /**
+     * Describes the windows and budgets that delay moves. Commands do not wait for them, since they may be days away.
+     */
     private List<String> times(Policy policy) {
         List<String> times = new ArrayList<>();
         Instant now = clock.instant();
@@ -358,7 +360,7 @@ public class PolicyController {
                             engine.spending().unpriced(policy).stream()),
                             engine.unmatched(scope).stream()
                                     .map(glob -> "account " + scope.account() + " has no bucket " + glob
-                                            + " yet; look whether both names are right, or create it later"))
+                                            + " yet; check both names, or create it later"))
                     .toList();
         } catch (ObjectStoreException e) {
             return List.of("cannot check whether its buckets exist: " + e.getMessage());
@@ -393,7 +395,7 @@ public class PolicyController {
     @Serdeable
     record PolicyText(@Nullable String text) {}
 
-    /** {@code at} is the instant that decides; when the run begins if it is left out. */
+    /** The evaluation time {@code at}, which defaults to the start of the run. */
     @Serdeable
     record NewRun(@Nullable String at) {}
 

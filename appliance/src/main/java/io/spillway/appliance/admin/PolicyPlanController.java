@@ -49,7 +49,7 @@ import io.spillway.tiering.policy.PolicyPlans.Planned;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.target.LineSpeeds;
 
-/** What a change of a policy would do, and doing it. No policy changes in any other way. */
+/** Plans and applies policy changes. Every change needs a plan. */
 @Controller("/v1/policy-plans")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class PolicyPlanController {
@@ -65,7 +65,7 @@ public class PolicyPlanController {
         this.plans = plans;
     }
 
-    /** Begins to plan a new text of a policy, or the end of one. Changes nothing. */
+    /** Starts planning a policy's update or deletion, without changing anything. */
     @Post
     @Needs(Role.AUTHOR)
     PlanAnswer plan(@Body Change change) throws TierException, ObjectStoreException {
@@ -90,14 +90,14 @@ public class PolicyPlanController {
         };
     }
 
-    /** How far the plan is, and what it found. */
+    /** Returns the progress and result of a plan. */
     @Get("/{plan}")
     @Needs(Role.VIEWER)
     public PlanAnswer look(@PathVariable String plan) {
         return answer(find(plan));
     }
 
-    /** What would become of single objects, page by page: those without any effect are left out. */
+    /** Lists a page of the objects that a plan affects. */
     @Get("/{plan}/objects")
     @Needs(Role.VIEWER)
     ObjectsAnswer objects(@PathVariable String plan, @Nullable @QueryValue String bucket,
@@ -165,7 +165,10 @@ public class PolicyPlanController {
         plans.forget(plan);
     }
 
-    /** The {@code text} that somebody believes to put in force; it may be left out. A policy that locks objects needs {@code confirmRetention}. */
+    /**
+     * The optional policy {@code text} that the caller expects to apply. A policy that locks objects needs
+     * {@code confirmRetention}.
+     */
     @Serdeable
     record Seen(@Nullable String text, @Nullable Boolean confirmRetention) {}
 
@@ -233,7 +236,7 @@ public class PolicyPlanController {
             what.add("its hold ends");
         }
         if (effect.moveEnds()) {
-            what.add("its move under way is given up");
+            what.add("its pending move is cancelled");
         }
         effect.moves()
                 .map(due -> effect.overBudget()

@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
 @ExecuteOn(TaskExecutors.BLOCKING)
 class ProtectionController {
     private static final Duration DAY = Duration.ofDays(1);
-    /** Between a client that names the present time and this node. */
+    /** A client that names the present time may differ from this node's clock by this much. */
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
-    /** A chart has no room for more. */
+    /** A chart cannot display more periods than this. */
     private static final int MAX_PERIODS = 2000;
 
     private final ProtectionReport report;
@@ -58,7 +58,7 @@ class ProtectionController {
         return report.list(RequestNamespace::contains);
     }
 
-    /** One bucket, protected or not. */
+    /** Returns the protection status of one bucket, even if it is unprotected. */
     @Get("/{bucket}")
     @Needs(Role.VIEWER)
     ProtectionAnswer show(String bucket) throws ObjectStoreException {

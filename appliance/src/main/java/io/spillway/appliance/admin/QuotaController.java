@@ -35,7 +35,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.tiering.status.TierStatistics;
 import io.spillway.tiering.status.TierStatistics.Count;
 
-/** What accounts and buckets hold and may hold. */
+/** Reports the usage of accounts and buckets, and manages their quotas. */
 @Controller("/v1")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class QuotaController {
@@ -78,7 +78,7 @@ public class QuotaController {
                 .map(bucket -> answer(bucket, away.map(all -> all.getOrDefault(bucket.bucket(), Map.of())))).toList();
     }
 
-    /** Counts all buckets anew, object by object, and corrects figures. Answers by how much they were wrong. */
+    /** Recounts every bucket, corrects its usage, and returns the differences. */
     @Post("/usage/recounts")
     @Needs(Role.OPERATOR)
     List<UsageAnswer> recount() throws ObjectStoreException {
@@ -103,7 +103,7 @@ public class QuotaController {
         }
     }
 
-    /** Each limit that is named, with its number; empty for the word that takes the limit away. */
+    /** Parses quota changes. An empty value removes that quota. */
     private static Map<Limit, Optional<Long>> changes(Map<String, String> limits, String away) {
         Map<Limit, Optional<Long>> changes = new EnumMap<>(Limit.class);
         limits.forEach((limit, most) -> changes.put(Parameter.read(QuotaController::limit, limit),

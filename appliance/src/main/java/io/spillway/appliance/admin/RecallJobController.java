@@ -31,7 +31,7 @@ import io.spillway.tier.recall.RecallSelection;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.recall.Recalls;
 
-/** Recalls of many objects: each is counted first, and begins when somebody has seen what it takes. */
+/** Manages bulk recalls. Each is estimated first, and starts when it is resumed. */
 @Controller("/v1/recall-jobs")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class RecallJobController {
@@ -75,7 +75,7 @@ public class RecallJobController {
         }
     }
 
-    /** The cheapest if nothing is said. */
+    /** Parses a restore speed, which defaults to the cheapest. */
     static Speed speed(@Nullable String text) {
         return text == null ? Speed.BULK : Parameter.read(RecallJobController::parse, text);
     }
@@ -90,7 +90,7 @@ public class RecallJobController {
         return value.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Those that are not over, and the last that are; newest first. */
+    /** Lists active and recent recalls, newest first. */
     @Get
     @Needs(Role.VIEWER)
     List<RecallJobAnswer> list() {
@@ -99,7 +99,7 @@ public class RecallJobController {
                 .toList();
     }
 
-    /** How a recall goes. */
+    /** Returns the progress of a recall. */
     @Get("/{id}")
     @Needs(Role.VIEWER)
     RecallJobAnswer find(@PathVariable String id) {
@@ -107,21 +107,21 @@ public class RecallJobController {
                 "there is no recall " + id + "; spillway job list shows them")));
     }
 
-    /** Lets a recall begin, or go on after a pause. */
+    /** Starts a recall job, or resumes a paused one. */
     @Post("/{id}/resume")
     @Needs(Role.AUTHOR)
     RecallJobAnswer resume(@PathVariable String id) throws ObjectStoreException, JobRefusedException {
         return answer(recalls.jobs().control(id, JobAction.RESUME));
     }
 
-    /** Lets arrive what is on its way, and begins nothing more. */
+    /** Pauses a recall. Transfers in progress finish. */
     @Post("/{id}/pause")
     @Needs(Role.AUTHOR)
     RecallJobAnswer pause(@PathVariable String id) throws ObjectStoreException, JobRefusedException {
         return answer(recalls.jobs().control(id, JobAction.PAUSE));
     }
 
-    /** Gives up what is not here yet. */
+    /** Cancels the rest of a recall. */
     @Post("/{id}/cancel")
     @Needs(Role.AUTHOR)
     RecallJobAnswer cancel(@PathVariable String id) throws ObjectStoreException, JobRefusedException {

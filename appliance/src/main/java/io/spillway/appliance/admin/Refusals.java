@@ -2,14 +2,14 @@ package io.spillway.appliance.admin;
 
 import java.time.Duration;
 
-/** Counts the refused requests of a caller between two lines about them. */
+/** Limits the logging of a caller's refused requests to one line a minute. */
 final class Refusals {
     private static final long TELL_NANOS = Duration.ofMinutes(1).toNanos();
 
     private long untold;
     private long told = System.nanoTime() - TELL_NANOS;
 
-    /** How many to tell of now; 0 if a line was written less than a minute ago. */
+    /** Counts a refusal, and returns the count to log, or 0 if a line was logged within the last minute. */
     synchronized long add() {
         untold++;
         long now = System.nanoTime();

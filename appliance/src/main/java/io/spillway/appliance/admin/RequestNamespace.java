@@ -47,18 +47,18 @@ public final class RequestNamespace implements Ordered {
                         new ErrorAnswer("there is no namespace \"" + name + "\"; see: spillway namespace list"));
     }
 
-    /** After {@link LeaderFilter}, since a follower may not know a new namespace yet. */
+    /** Runs after {@link LeaderFilter}, since a follower may not know a new namespace yet. */
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE + 2;
     }
 
-    /** Empty for the default namespace. */
+    /** Returns the request's namespace, or empty for the default namespace. */
     static Optional<Namespace> of(HttpRequest<?> request) {
         return request.getAttribute(ATTRIBUTE, Namespace.class);
     }
 
-    /** Of the request that this thread serves. */
+    /** Returns the current request's namespace, or empty for the default one. */
     public static Optional<Namespace> settings() {
         return ServerRequestContext.currentRequest().flatMap(RequestNamespace::of);
     }
@@ -80,7 +80,10 @@ public final class RequestNamespace implements Ordered {
         return Parameter.read(current()::qualify, name);
     }
 
-    /** Also knows the names of S3 lifecycles, which run together for all namespaces. */
+    /**
+     * Qualifies a policy name with the request's namespace. It also handles S3 lifecycles, which run together for all
+     * namespaces.
+     */
     public static String policy(String name) {
         if (BucketLifecycles.isOne(name)) {
             return BucketLifecycles.NAME + ":" + qualify(name.substring(name.indexOf(':') + 1));

@@ -79,7 +79,7 @@ class RollbackController {
                 wanted.key() != null, found.deleted())));
     }
 
-    /** How a rollback goes. */
+    /** Returns the plan and progress of a rollback. */
     @Get("/{id}")
     @Needs(Role.VIEWER)
     RollbackAnswer show(String id) {

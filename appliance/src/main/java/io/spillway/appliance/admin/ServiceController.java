@@ -35,7 +35,7 @@ import io.spillway.cluster.upkeep.Repair;
 import io.spillway.membership.ClusterMembership;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes and volumes, their scores, and what operators say of them. */
+/** Reports the scores of nodes and volumes, and manages their maintenance marks. */
 @Controller("/v1/services")
 @Requires(beans = ClusterMembership.class)
 @ExecuteOn(TaskExecutors.BLOCKING)
@@ -75,14 +75,14 @@ class ServiceController {
                 looked.ended().isPresent() ? looked.count(Repair.held(of.id())) : null);
     }
 
-    /** Locks, empties or gives up a node or volume. */
+    /** Locks, drains or decommissions a node or volume, or declares a volume lost. */
     @Post("/{id}/mark")
     @Needs(Role.OPERATOR)
     ServicesAnswer mark(@PathVariable("id") String name, @Body Wish wish) throws ObjectStoreException {
         ClusterNode own = nodes.cluster();
         Conscience conscience = own.conscience();
         if (wish.mark() == null) {
-            throw refused("say what to do: mark is locked, draining, decommissioned or lost");
+            throw refused("mark is required: locked, draining, decommissioned or lost");
         }
         Mark mark = switch (wish.mark()) {
             case "locked" -> Parameter.read(text -> new Mark.Locked(Integer.parseInt(text)),
@@ -96,7 +96,7 @@ class ServiceController {
         String id = mark instanceof Mark.Lost && isId(name) ? name : known(conscience, name);
         boolean isNode = conscience.nodeScores().stream().anyMatch(node -> node.node().toString().equals(id));
         if (isNode && mark instanceof Mark.Lost) {
-            throw refused(id + " is a node. Have a new one take its place with: spillway node replace " + id);
+            throw refused(id + " is a node. Replace it with: spillway node replace " + id);
         }
         if (!(mark instanceof Mark.Locked)) {
             requireOthers(conscience, id, isNode);
@@ -105,7 +105,7 @@ class ServiceController {
         return services();
     }
 
-    /** Takes back what was said of a node or volume. */
+    /** Clears the mark of a node or volume. */
     @Delete("/{id}/mark")
     @Needs(Role.OPERATOR)
     ServicesAnswer unmark(@PathVariable("id") String name) throws ObjectStoreException {
@@ -117,7 +117,6 @@ class ServiceController {
         return services();
     }
 
-    /** The node or volume whose id begins so. */
     private static String known(Conscience conscience, String name) {
         List<String> found = Stream.concat(conscience.nodeScores().stream().map(node -> node.node().toString()),
                 conscience.volumes().stream().map(volume -> volume.id().toString()))
@@ -131,7 +130,7 @@ class ServiceController {
         return found.getFirst();
     }
 
-    /** Whether enough is left for new bytes, and for those that are to go. */
+    /** Fails unless enough nodes or volumes remain for new and drained data. */
     private static void requireOthers(Conscience conscience, String id, boolean isNode) {
         long left = isNode
                 ? conscience.nodeScores().stream().map(node -> node.node().toString())
@@ -162,7 +161,7 @@ class ServiceController {
     }
 
     /**
-     * What an operator says.
+     * The maintenance mark to set.
      *
      * @param mark {@code locked}, {@code draining}, {@code decommissioned} or {@code lost}
      * @param score of one that is locked; 0 if it is left out

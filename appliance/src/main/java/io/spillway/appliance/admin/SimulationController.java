@@ -30,7 +30,7 @@ import io.spillway.tiering.cost.CostEstimates;
 import io.spillway.tiering.cost.price.BillRequest;
 import io.spillway.tiering.policy.BackgroundScans.State;
 
-/** What policies will cost. Nothing here changes anything. */
+/** Estimates what policies will cost, without changing anything. */
 @Controller("/v1")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class SimulationController {
@@ -40,7 +40,7 @@ public class SimulationController {
         this.bills = bills;
     }
 
-    /** Begins the bill of a policy's text over the catalogue as it is. */
+    /** Starts a cost estimate of a policy over the current objects. */
     @Post("/simulations")
     @Needs(Role.AUTHOR)
     BillAnswer simulate(@Body Question question) throws TierException {
@@ -50,7 +50,7 @@ public class SimulationController {
         return answer(bills.begin(RequestNamespace.current(), question.text(), question.request()));
     }
 
-    /** How far a bill is, and what it says. */
+    /** Returns the progress and result of a cost estimate. */
     @Get("/simulations/{simulation}")
     @Needs(Role.VIEWER)
     BillAnswer look(@PathVariable String simulation) {
@@ -87,7 +87,7 @@ public class SimulationController {
         };
     }
 
-    /** Nobody waits for this bill any more. */
+    /** Discards a cost estimate. */
     @Delete("/simulations/{simulation}")
     @Needs(Role.AUTHOR)
     void forget(@PathVariable String simulation) {

@@ -43,7 +43,7 @@ import io.spillway.replication.status.VerificationReport;
 import io.spillway.tiering.TierException;
 import org.jspecify.annotations.Nullable;
 
-/** The other site: one of the two takes the writes, and the other one follows. */
+/** Manages site replication and failover. */
 @Controller
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class SiteController {
@@ -55,7 +55,7 @@ public class SiteController {
         this.history = history;
     }
 
-    /** How the two sites do, and each bucket that is replicated. */
+    /** Returns the replication status of the sites and each bucket. */
     @Get("/v1/site")
     @Needs(Role.VIEWER)
     SiteAnswer status() {
@@ -65,14 +65,14 @@ public class SiteController {
                         List.of(), null, 0, List.of()));
     }
 
-    /** Waits for another site to add this one, which then follows. */
+    /** Creates an invitation with which another site adds this one as its secondary. */
     @Post("/v1/site/invitations")
     @Needs(Role.OPERATOR)
     InvitationAnswer invite(@Body Invitation invitation) throws TierException {
         return new InvitationAnswer(done(site -> site.invite(Optional.ofNullable(invitation.token()))));
     }
 
-    /** Adds a site that waits for this one. */
+    /** Pairs with a secondary site that has issued an invitation. */
     @Post("/v1/site")
     @Needs(Role.OPERATOR)
     SiteAnswer add(@Body NewSite site) throws TierException {
@@ -119,7 +119,7 @@ public class SiteController {
         return endpoint;
     }
 
-    /** Says which buckets the other site gets, instead of those that it got until now. */
+    /** Changes the selection of replicated buckets. */
     @Post("/v1/site/buckets")
     @Needs(Role.OPERATOR)
     SiteAnswer replicate(@Body Replicated buckets) throws TierException {
@@ -144,7 +144,7 @@ public class SiteController {
         return status();
     }
 
-    /** Answers which buckets the other site would get no longer if it got these. Nothing is changed. */
+    /** Previews which buckets a new selection would stop replicating. */
     @Post("/v1/site/buckets/check")
     @Needs(Role.OPERATOR)
     EndingAnswer check(@Body Replicated buckets) throws TierException {
@@ -153,7 +153,7 @@ public class SiteController {
         return new EndingAnswer(done(pair -> pair.ending(patterns)));
     }
 
-    /** Takes buckets out, although a pattern or a policy means them. Their copies stay. */
+    /** Excludes buckets from replication, overriding patterns and policies. Their site replicas remain. */
     @Post("/v1/site/buckets/end")
     @Needs(Role.OPERATOR)
     SiteAnswer end(@Body Ended ended) throws TierException {
@@ -180,7 +180,7 @@ public class SiteController {
         return status();
     }
 
-    /** Has this site take the writes. It answers when that is so, which may take a minute. */
+    /** Promotes this site to primary. The response may take a minute. */
     @Post("/v1/site/promotions")
     @Needs(Role.OPERATOR)
     SiteAnswer promote(@Body Promotion promotion) throws TierException {
@@ -188,14 +188,14 @@ public class SiteController {
         return status();
     }
 
-    /** Compares both sites, mends what differs, and answers what they hold: a certificate. */
+    /** Compares both sites, repairs differences, and returns a report. */
     @Post("/v1/site/proofs")
     @Needs(Role.OPERATOR)
     ProofAnswer verify() throws TierException {
         return answer(done(SitePair::verify));
     }
 
-    /** Has this site take the writes once both were compared and nothing differs. It answers what they hold then. */
+    /** Fails back to this site once both are verified as equal, and returns the report. */
     @Post("/v1/site/fail-backs")
     @Needs(Role.OPERATOR)
     ProofAnswer failBack() throws TierException {
@@ -210,14 +210,14 @@ public class SiteController {
         return certificate;
     }
 
-    /** How far the site that follows was behind, and the last certificates. */
+    /** Returns the lag history and recent reports. */
     @Get("/v1/site/history")
     @Needs(Role.VIEWER)
     SiteHistoryAnswer history() {
         return history.in(RequestNamespace.current()).answer();
     }
 
-    /** Has the site that follows prove that it could take the writes. It goes on following. */
+    /** Tests whether the secondary is ready for failover, without promoting it. */
     @Post("/v1/site/drills")
     @Needs(Role.OPERATOR)
     DrillAnswer drill() throws TierException {
@@ -231,7 +231,7 @@ public class SiteController {
         return certificate;
     }
 
-    /** Parts the two sites. Each keeps what it has, and takes writes. */
+    /** Unpairs the sites. Each keeps its data and accepts writes. */
     @Delete("/v1/site")
     @Needs(Role.OPERATOR)
     void remove() throws TierException {
@@ -287,7 +287,7 @@ public class SiteController {
                 status.alone(), status.kept(), status.problem().orElse(null), left, status.refused());
     }
 
-    /** @param token by which the other site is to be known; a new one if not said */
+    /** @param token the token that the peer must present; generated if omitted */
     @Serdeable
     record Invitation(@Nullable String token) {
         @Override
@@ -297,13 +297,13 @@ public class SiteController {
     }
 
     /**
-     * The site to add.
+     * The secondary site to add.
      *
-     * @param endpoint of its S3 port; for several nodes, one for each, with commas between them
-     * @param token that it has given
-     * @param self what it calls this site; {@code primary} if not said
-     * @param shareCredentials whether it gets the credentials of targets; false if not said
-     * @param patterns of the buckets that it gets; by default none of the default namespace, and all of any other
+     * @param endpoint the S3 URLs of its nodes, separated by commas
+     * @param token its invitation token
+     * @param self its name for this site; by default {@code primary}
+     * @param shareCredentials whether it receives target credentials; by default false
+     * @param patterns the buckets to replicate; by default none of the default namespace, and all of any other
      */
     @Serdeable
     record NewSite(@Nullable String name, @Nullable String endpoint, @Nullable String token, @Nullable String self,
@@ -319,17 +319,17 @@ public class SiteController {
     record Address(@Nullable String endpoint) {}
 
     /**
-     * Which buckets the other site gets.
+     * The selection of replicated buckets.
      *
-     * @param patterns of buckets' names; * is any text; as until now if not said
-     * @param strict of those in which no change may pass an earlier one; as until now if neither is said
-     * @param again names of buckets whose copy there is no longer to stay as it is
+     * @param patterns bucket name patterns, with * as a wildcard; unchanged if omitted
+     * @param strict patterns of buckets replicated in strict order; unchanged if both are omitted
+     * @param again excluded buckets to replicate again
      */
     @Serdeable
     record Replicated(@Nullable List<String> patterns, @Nullable List<String> strict,
             @Nullable List<String> again, @Nullable List<String> add) {}
 
-    /** @param buckets names of those that the other site is to get no longer */
+    /** @param buckets the buckets to stop replicating */
     @Serdeable
     record Ended(@Nullable List<String> buckets) {}
 

@@ -26,16 +26,13 @@ import io.spillway.replication.SitePair;
 import io.spillway.replication.SitePairs;
 import io.spillway.replication.status.ReplicationLag;
 
-/**
- * How far the site that follows was behind, for as long as a day, and the certificates of comparisons and
- * drills.
- */
+/** Stores a day of replication lag, and the reports of verifications and drills. */
 public final class SiteHistory {
     private static final Duration LOOK = Duration.ofSeconds(1);
-    /** As many as a picture can show. When there are more, two become one, until each stands for some minutes. */
+    /** A chart can show this many points. Beyond it, adjacent points merge until each covers several minutes. */
     private static final int POINTS = 360;
     private static final Duration LONGEST = Duration.ofMinutes(5);
-    /** A site that has never been complete is behind since 1970, which is no figure for a picture. */
+    /** A site that was never in sync reports a lag since 1970, which is not charted. */
     private static final Duration NEVER_COMPLETE = Duration.ofDays(3650);
 
     /** A new leader lacks at most this much of the lag history. */
@@ -150,12 +147,10 @@ public final class SiteHistory {
                 Math.max(first.late(), second.late()));
     }
 
-    /** Both sites were compared. */
     void keep(ProofAnswer proof) {
         proofs.keep(proof);
     }
 
-    /** The site that follows has proven that it could take the writes, or has not. */
     void keep(DrillAnswer drill) {
         drills.keep(drill);
     }

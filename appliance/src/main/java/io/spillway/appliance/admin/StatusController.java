@@ -43,7 +43,7 @@ import io.spillway.tiering.status.MeteredTransitions.Moves;
 import io.spillway.tiering.status.TierStatistics;
 import io.spillway.tiering.target.admin.TargetAdministration;
 
-/** How the appliance stands. */
+/** Reports the status of the appliance. */
 @Controller("/v1/status")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class StatusController {
@@ -77,7 +77,7 @@ public class StatusController {
         this.census = census;
     }
 
-    /** What is here and in each target, what moved today, what waits, and what a person has to look at. */
+    /** Returns local and target usage, today's moves, pending work and alarms. */
     @Get
     @Needs(Role.VIEWER)
     StatusAnswer status() throws ObjectStoreException {
@@ -150,7 +150,7 @@ public class StatusController {
                                 .or(() -> target.emptied().map(_ -> "being emptied"))
                                 .orElse(target.readOnly() ? "read only" : "in service"),
                 target.owner(),
-                // One that was made while the clock was ahead says nothing, and the next one comes soon.
+                // Ignore backups dated in the future by a wrong clock; the next backup follows soon.
                 backup.last().filter(at -> !at.isAfter(clock.instant()))
                         .or(() -> there.backup().filter(at -> !at.isAfter(clock.instant()))).orElse(null),
                 backup.next(), there.shredded(), there.deadBytes(),

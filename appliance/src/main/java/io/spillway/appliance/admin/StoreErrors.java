@@ -73,13 +73,11 @@ class StoreErrors {
         };
     }
 
-    /** What the tier refuses is the caller's to change. */
     @Error(global = true)
     HttpResponse<ErrorAnswer> answer(TierException e) {
         return HttpResponse.<ErrorAnswer>badRequest().body(new ErrorAnswer(String.valueOf(e.getMessage())));
     }
 
-    /** What the tier refuses is the caller's to change. */
     @Error(global = true)
     HttpResponse<ErrorAnswer> answer(WebhookException e) {
         return HttpResponse.<ErrorAnswer>badRequest().body(new ErrorAnswer(String.valueOf(e.getMessage())));

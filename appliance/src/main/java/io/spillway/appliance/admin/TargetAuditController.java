@@ -34,7 +34,7 @@ public class TargetAuditController {
         this.engine = engine;
     }
 
-    /** How the audit of each target stands, or how the last one ended, by name. */
+    /** Lists the current or last audit of each target, by name. */
     @Get
     @Needs(Role.VIEWER)
     List<TargetAuditAnswer> list() throws ObjectStoreException {
@@ -43,7 +43,7 @@ public class TargetAuditController {
                 .toList();
     }
 
-    /** Begins an audit of a target now, or goes on with one that waits. */
+    /** Starts an audit of a target now, or resumes a waiting one. */
     @Post
     @Needs(Role.OPERATOR)
     TargetAuditAnswer begin(@Body NewAudit audit) throws TierException, ObjectStoreException {
@@ -51,8 +51,7 @@ public class TargetAuditController {
         return answer(engine.auditor().ask(target).orElseThrow(() -> new TierException(
                 TargetRecords.members(target).size() > 1
                         ? target + " is a pair of targets; each has an audit of its own, so name one of them"
-                        : "there is no target \"" + target + "\" that is in service here; spillway target list tells"
-                                + " why. One that is only read belongs to another site: audit it there")));
+                        : "there is no target \"" + target + "\" that is in service here; spillway target list shows why. A read-only target belongs to another site: audit it there")));
     }
 
     private static TargetAuditAnswer answer(AuditReport report) {

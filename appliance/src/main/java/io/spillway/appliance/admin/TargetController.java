@@ -87,7 +87,7 @@ public class TargetController {
                 .filter(target -> RequestNamespace.contains(target.record().name())).map(this::answer).toList();
     }
 
-    /** Claims a place and adds it as a target; the same place again changes its credentials and class. */
+    /** Claims a storage location and adds it as a target. Adding it again updates its credentials and class. */
     @Post
     @Needs(Role.OPERATOR)
     TargetAnswer add(@Body NewTarget target) throws TierException {
@@ -96,7 +96,7 @@ public class TargetController {
         return answer(added.target(), added.recoveryKey().map(RecoveryKey::text));
     }
 
-    /** Changes how fast the appliance may use a target; clients that read from there never wait. */
+    /** Changes a target's rate limits and budget. Client reads are never throttled. */
     @Post("/paces")
     @Needs(Role.OPERATOR)
     TargetAnswer pace(@Body NewPace pace) throws TierException {
@@ -166,10 +166,7 @@ public class TargetController {
                 targets.find(target).flatMap(_ -> backups.turn(target).last()).orElse(Instant.EPOCH));
     }
 
-    /**
-     * Removes a target that nothing needs any more; otherwise says what does. One that is {@code lost} need not have been cleared of
-     * what was deleted.
-     */
+    /** Removes an unused target, or reports what still uses it. A {@code lost} target may still hold garbage. */
     @Delete("/{name}")
     @Needs(Role.OPERATOR)
     void remove(@PathVariable String name, @Nullable @QueryValue Boolean lost)
@@ -180,7 +177,7 @@ public class TargetController {
             targets.remove(RequestNamespace.qualify(name));
         }
         prices.entered().delete(RequestNamespace.qualify(name));
-        // Its alarms go with that look.
+        // The target check clears the removed target's alarms.
         engine.lookAtTargetsSoon();
         policies.lookAtEmptied(engine.alarmBook());
     }
@@ -194,7 +191,7 @@ public class TargetController {
                 .map(gap -> new RetentionGapAnswer(gap.bucket(), gap.target(), gap.what(), gap.remedy())).toList();
     }
 
-    /** What waits in a target for its removal, and would stay there if that were lost. */
+    /** Returns the garbage that awaits deletion in a target, and would remain if it were removed as lost. */
     @Get("/{name}/garbage")
     @Needs(Role.VIEWER)
     TargetGarbage garbage(@PathVariable String name) throws TierException, ObjectStoreException {

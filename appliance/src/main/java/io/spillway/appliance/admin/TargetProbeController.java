@@ -63,7 +63,7 @@ public class TargetProbeController {
     @Serdeable
     record NewProbe(@Nullable String name, @Nullable Boolean full, @Nullable Boolean line) {}
 
-    /** The steps of a probe that have ended, and the rest when it is over; the last few are known. */
+    /** Returns a recent probe's completed steps, and its report once it has finished. */
     @Get("/target-probes/{id}")
     @Needs(Role.VIEWER)
     ProbeAnswer find(@PathVariable String id) throws TierException {
@@ -124,7 +124,7 @@ public class TargetProbeController {
     private static final class Redaction {
         /** A shorter value would be found inside ordinary words. */
         private static final int SHORTEST = 6;
-        /** Of credentials that the SDK found by itself. */
+        /** Matches the key ID of credentials that the AWS SDK found by itself. */
         private static final String AWS_KEY_ID = "A[KS]IA[A-Z0-9]{16}";
         private static final String MARK = "[redacted]";
 

@@ -154,7 +154,7 @@ public class TransferController {
         return HttpResponse.<ErrorAnswer>badRequest().body(new ErrorAnswer(String.valueOf(e.getMessage())));
     }
 
-    /** In bytes a second; 0 removes the limit. */
+    /** Requests a rate limit in bytes per second; 0 removes the limit. */
     @Serdeable
     record WantedRate(@Nullable Long rate) {}
 }

@@ -27,7 +27,7 @@ import io.spillway.notifications.Webhooks;
 import io.spillway.notifications.Webhooks.Standing;
 import org.jspecify.annotations.Nullable;
 
-/** Who may be told of events in buckets. */
+/** Manages the webhooks that receive bucket events. */
 @Controller("/v1/webhooks")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class WebhookController {
@@ -48,7 +48,7 @@ public class WebhookController {
                 .toList();
     }
 
-    /** Adds a webhook, or changes a known one. Buckets tell it of events when their owners say so, by S3. */
+    /** Adds or updates a webhook. Bucket owners subscribe it to events through the S3 API. */
     @Post
     @Needs(Role.OPERATOR)
     WebhookAnswer add(@Body NewWebhook webhook) {

@@ -53,10 +53,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** What a bill supposes, and over which objects it is made: those of the appliance, or of another system's inventory. */
+/** The assumptions of a cost estimate, and its input: the appliance's objects or another system's inventory. */
 final class BillOptions {
 
-    /** So many objects go from the reader of a file to the simulation at once. */
     private static final int BATCH = 5_000;
     private static final int BATCHES = 8;
 
@@ -76,7 +75,7 @@ final class BillOptions {
     @Option(names = "--target", paramLabel = "NAME=PLACE", description = "The location of a target that has not been added yet: PROVIDER:REGION:CLASS, such as cold=aws:us-east-1:GLACIER_IR.")
     private Map<String, String> targets = new HashMap<>();
 
-    @Option(names = "--staying", paramLabel = "PRICE", description = "The cost of the current storage: an amount per TiB-month, or a location as in --target.")
+    @Option(names = "--local-cost", paramLabel = "PRICE", description = "The cost of the current storage: an amount per TiB-month, or a location as in --target.")
     private Optional<String> staying = Optional.empty();
 
     @Option(names = "--read-rate", paramLabel = "PERCENT", defaultValue = "0%", converter = ShareConverter.class, description = "The share of tiered data that is downloaded each month.")
@@ -98,7 +97,7 @@ final class BillOptions {
     @Mixin
     private final ApplianceOptions appliance = new ApplianceOptions();
 
-    /** Makes the bill; says on the error stream how far it is, and what it had to leave out. */
+    /** Computes the estimate, and reports progress and omissions on the error stream. */
     BillAnswer make(PolicyFile policy, PrintWriter err) throws Exception {
         return inventory.isPresent() ? here(policy, inventory.get(), err) : there(policy, err);
     }
@@ -221,7 +220,7 @@ final class BillOptions {
             if (e.getCause() instanceof InventoryException wrong) {
                 throw new RefusedException(String.valueOf(wrong.getMessage()));
             }
-            throw new IllegalStateException("a defect in the reader of inventories", e.getCause());
+            throw new IllegalStateException("internal error in the inventory reader", e.getCause());
         }
     }
 
@@ -254,7 +253,7 @@ final class BillOptions {
         }
     }
 
-    /** Parts as people write them: {@code 5%}. */
+    /** Parses a percentage such as {@code 5%} into a fraction. */
     static final class ShareConverter implements ITypeConverter<Double> {
         @Override
         public Double convert(String text) {

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "completion", description = "Prints the completion script for bash or zsh.", footer = {
         "%nExample, for ~/.bashrc:", "  source <(spillway completion bash)"})
 final class CompletionCommand extends ConsoleCommand implements Callable<Integer> {
-    /** One script serves both. */
+    /** One completion script serves both shells. */
     enum ShellName {
         BASH, ZSH
     }

@@ -53,7 +53,7 @@ final class DoctorCommand extends ConsoleCommand implements Callable<Integer> {
         if (running.isPresent()) {
             findings.addAll(alarms(configuration, running.get()));
         } else {
-            findings.add(new Finding(Grade.WARNING, "the appliance does not run, so its targets were not looked at",
+            findings.add(new Finding(Grade.WARNING, "the appliance is not running, so its targets were not checked",
                     "start it: spillway serve"));
         }
         List<FindingLine> lines = findings.stream().map(
@@ -69,7 +69,7 @@ final class DoctorCommand extends ConsoleCommand implements Callable<Integer> {
         };
     }
 
-    /** What the running appliance itself complains of. */
+    /** Returns the running appliance's alarms as findings. */
     private static List<Finding> alarms(Configuration configuration, RunFile running) throws CredentialsException {
         Secret token = AdminToken.read(configuration.node().data());
         try (AdminClient client = AdminClient.at(running.admin(), token, running.certificate())) {

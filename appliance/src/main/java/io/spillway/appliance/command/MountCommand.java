@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
                 "%nExample:",
                 "  spillway bucket mount archive/share /mnt/share --endpoint http://node1:9320 --credentials keys"})
 final class MountCommand extends ConsoleCommand implements Callable<Integer> {
-    /** Two parts of an upload. */
+    /** The cache must hold two upload parts. */
     private static final int MIN_CACHE_MIB = 16;
 
     @Parameters(index = "0", paramLabel = "BUCKET[/PREFIX]", description = "The objects to show. The bucket must exist.")

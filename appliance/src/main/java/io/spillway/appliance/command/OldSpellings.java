@@ -1,6 +1,8 @@
 package io.spillway.appliance.command;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 import io.spillway.cli.cluster.ServicesCommand;
@@ -59,12 +61,25 @@ final class OldSpellings {
             new CommandTree.Branch("services", ServicesCommand::new),
             new CommandTree.Branch("transfers", TransfersCommand::new));
 
+    /** The flags of earlier releases. No current command has a flag of one of these names. */
+    private static final Map<String, String> RENAMED_FLAGS = Map.of("--staying", "--local-cost", "--inside", "--allow-private");
+
     record Renamed(String old, String current) {}
 
     private OldSpellings() {}
 
-    /** Rewrites the leading words of a command line, and never an argument. */
+    /** Rewrites the command and the flags of a command line, but nothing after "--". */
     static List<String> toCurrent(List<String> words) {
+        List<String> current = new ArrayList<>(renameCommand(words));
+        for (int i = 0; i < current.size() && !current.get(i).equals("--"); i++) {
+            String flag = current.get(i).split("=", 2)[0];
+            current.set(i, RENAMED_FLAGS.getOrDefault(flag, flag) + current.get(i).substring(flag.length()));
+        }
+        return current;
+    }
+
+    /** Rewrites the leading words of a command line, and never an argument. */
+    private static List<String> renameCommand(List<String> words) {
         // "backup" was a command with options, and is now a noun.
         if (words.size() > 1 && words.getFirst().equals("backup") && words.get(1).startsWith("--")
                 && !words.get(1).equals("--help")) {

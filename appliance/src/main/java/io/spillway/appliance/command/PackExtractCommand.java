@@ -70,7 +70,7 @@ final class PackExtractCommand extends ConsoleCommand implements Callable<Intege
     @Mixin
     private final AnswerOptions answer = new AnswerOptions();
 
-    /** What was extracted, and under {@code problems}, a sentence each, what was not. */
+    /** The totals of an extraction; {@code problems} describes each failure. */
     @Serdeable
     record SalvagedFiles(int packs, long files, long bytes, List<String> problems) {}
 
@@ -146,7 +146,7 @@ final class PackExtractCommand extends ConsoleCommand implements Callable<Intege
         return is.account() + "/" + is.container() + "/" + is.key();
     }
 
-    /** Moves a file to the first place that it can have: a key may be no path, or the folder of another key. */
+    /** Moves a file to its first usable path. A key may be an invalid path, or collide with another key's folder. */
     private String place(Path partial, PackedVersions.Version version, boolean isNewest) throws IOException {
         PackIdentity is = version.identity();
         String older = "versions/" + is.version() + "/" + path(is);

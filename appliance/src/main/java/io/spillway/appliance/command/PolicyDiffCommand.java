@@ -57,7 +57,7 @@ final class PolicyDiffCommand extends ConsoleCommand implements Callable<Integer
         return both.old().unread() == null && both.next().unread() == null ? ExitCode.DONE : ExitCode.PARTLY;
     }
 
-    /** The bills of both texts. */
+    /** The cost estimates of the old and the new policy. */
     @Serdeable
     record Both(BillAnswer old, BillAnswer next) {}
 
@@ -71,7 +71,7 @@ final class PolicyDiffCommand extends ConsoleCommand implements Callable<Integer
             add(table, rule, before.get(rule), after.get(rule));
         }
         add(table, "all", both.old().total(), both.next().total());
-        return "what the new text moves and costs more, or less (-), in %s:%n%n%s".formatted(both.next().currency(),
+        return "change in moves and costs with the new policy, in %s:%n%n%s".formatted(both.next().currency(),
                 table)
                 + "\nWith the new text:\n" + new BillReport(both.next()).summary()
                 + both.next().warnings().stream().filter(warning -> !both.old().warnings().contains(warning))
@@ -101,7 +101,7 @@ final class PolicyDiffCommand extends ConsoleCommand implements Callable<Integer
                         : known.action() + (after == null ? " (gone)" : before == null ? " (new)" : ""));
     }
 
-    /** Between a sum with an unknown price and another there is no difference to tell. */
+    /** A cost difference is unknown if either side lacks a price. */
     private static boolean isKnown(@Nullable Line before, @Nullable Line after) {
         return (before == null || before.complete()) && (after == null || after.complete());
     }

@@ -49,7 +49,7 @@ final class PolicyTestCommand extends ConsoleCommand implements Callable<Integer
     @Option(names = "--target", paramLabel = "NAME=PLACE", description = "A target's location, for conditions that ask whether a move is worthwhile: PROVIDER:REGION:CLASS.")
     private Map<String, String> targets = Map.of();
 
-    @Option(names = "--staying", paramLabel = "PRICE", description = "The local storage cost per TiB-month, for those conditions.")
+    @Option(names = "--local-cost", paramLabel = "PRICE", description = "The local storage cost per TiB-month, for those conditions.")
     private Optional<String> staying = Optional.empty();
 
     @Mixin

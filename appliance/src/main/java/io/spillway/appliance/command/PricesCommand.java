@@ -61,7 +61,7 @@ final class PricesCommand extends ConsoleCommand {
     int show(@Parameters(paramLabel = "PLACE", description = "PROVIDER:REGION:CLASS") String written,
             @Option(names = "--prices", paramLabel = "FILE", description = "A price book that adds or overrides prices.") Optional<Path> file,
             @Mixin AnswerOptions answer) throws Exception {
-        Place place = Place.parse(written).orElseThrow(() -> new RefusedException("\"" + written + "\" names no place; "
+        Place place = Place.parse(written).orElseThrow(() -> new RefusedException("\"" + written + "\" is not a valid location; "
                 + Place.REMEDY));
         PriceBooks books = books(file);
         Tariff tariff = books.find(place).orElseThrow(() -> new RefusedException("no prices are known for " + place
@@ -153,14 +153,14 @@ final class PricesCommand extends ConsoleCommand {
         text.append("%s, in %s%nfrom %s, %s%n%n".formatted(tariff.place(), currency, tariff.book().source(), tariff
                 .book().date()));
         text.append("A GB is %,d bytes, and a month is %s.%n%n".formatted(tariff.book().gigabyte(),
-                tariff.book().month().isZero() ? "one of the calendar" : tariff.book().month().toHours() + " hours"));
+                tariff.book().month().isZero() ? "a calendar month" : tariff.book().month().toHours() + " hours"));
         TextTable table = new TextTable("WHAT", "PRICE", "FOR");
         for (Tariff.Step step : tariff.storage()) {
             table.add("storage" + upTo(step), price(step.price()), "a GB and month");
         }
         table.add("upload", price(tariff.put()), "1,000");
         table.add("part of a large upload", price(tariff.part()), "1,000");
-        table.add("read, question", price(tariff.get()), "1,000");
+        table.add("GET, HEAD", price(tariff.get()), "1,000");
         table.add("bytes read", price(tariff.retrieval()), "a GB");
         tariff.restores().forEach(restore -> {
             table.add("restore, " + restore.speed() + ", up to " + restore.hours() + " h"

@@ -11,7 +11,7 @@ import io.spillway.cluster.api.name.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "recover", description = {"Continues from one surviving node after most nodes are lost for good.",
+@Command(name = "recover", description = {"Continues from one surviving node after most nodes are permanently lost.",
         "Run it on the stopped survivor, with the configuration of \"serve\". It shows what may be lost and asks for confirmation.",
         "Volumes of lost nodes can be named here, or join later on machines of their own."}, footer = {"%nExample:",
                 "  spillway cluster recover --config spillway.yaml"})

@@ -59,12 +59,11 @@ final class RecoveryCommand extends ConsoleCommand {
         }
     }
 
-    /** Reads a key that was kept in a file. */
     static RecoveryKey read(Path file) throws RefusedException {
         if (!Files.isRegularFile(file)) {
-            // It may be the key itself, which is not to be repeated.
+            // The argument may be the key itself, so the message must not quote it.
             throw new RefusedException(
-                    "what --recovery-key names is no file; write the key into a file, and name that");
+                    "--recovery-key must name a file; write the key into a file, and name that");
         }
         try {
             return parse(Files.readString(file));

@@ -21,7 +21,7 @@ import picocli.CommandLine.ParseResult;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** A restore that a rented machine is to run, checked here before anything is paid for. */
+/** A restore to run on a cloud instance, validated locally before any charge is incurred. */
 record RemoteRestore(ClusterId cluster, boolean readOnly, RestoreOrder order) {
     private static final Set<String> FILES = Set.of("--credentials", "--recovery-key", "--former-recovery-key",
             "--master-key", "--ca");
@@ -70,8 +70,8 @@ record RemoteRestore(ClusterId cluster, boolean readOnly, RestoreOrder order) {
         } catch (CredentialsException e) {
             throw new RefusedException(String.valueOf(e.getMessage()));
         } catch (IOException _) {
-            // The value may be the key itself, which is not to be repeated.
-            throw new RefusedException("what " + option + " names is no readable file");
+            // The value may be the key itself, so the message must not quote it.
+            throw new RefusedException("the value of " + option + " is not a readable file");
         }
     }
 }

@@ -43,8 +43,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * A machine in a cloud as the second site. The commands themselves speak to the cloud, with the credentials of whoever runs them, so
- * that the appliance needs no right to rent machines.
+ * Commands that run the secondary site on a cloud instance. They call the provider with the user's credentials, so the
+ * appliance needs no permission to launch instances.
  */
 final class RentedSiteCommands {
     /** How long a launch waits for the initial replication. */
@@ -53,7 +53,7 @@ final class RentedSiteCommands {
 
     private RentedSiteCommands() {}
 
-    /** Which site, and where its machine is. */
+    /** The options that identify a site and its cloud instance. */
     static final class Rented {
         @Parameters(index = "0", paramLabel = "NAME", description = "The site's name: 1 to 63 letters, digits, - and _")
         private String name = "";
@@ -82,7 +82,7 @@ final class RentedSiteCommands {
             }
         }
 
-        /** Does it with the appliance here and the machines there; a failure of the cloud is told like one of the appliance. */
+        /** Runs an action with the admin client and the instance. Cloud failures are reported like API errors. */
         private int run(Work work) throws Exception {
             requireName();
             try (AdminClient client = appliance.connect();
@@ -195,9 +195,7 @@ final class RentedSiteCommands {
             } catch (CloudException | ProvisioningException e) {
                 throw new RefusedException(String.valueOf(e.getMessage()));
             }
-            out().println("site " + rented.name + " is restored, at " + endpoint + ". On the instance,"
-                    + " /var/log/spillway-restore.log tells what is missing, and /var/lib/spillway/credentials has"
-                    + " the new root key");
+            out().println("site " + rented.name + " is restored, at " + endpoint + ". On the instance, /var/log/spillway-restore.log shows what is missing, and /var/lib/spillway/credentials has the new root key");
             out().flush();
             return ExitCode.DONE;
         }
@@ -205,13 +203,12 @@ final class RentedSiteCommands {
         private void launch(AdminClient appliance, SiteInstance instance, Progress progress) throws Exception {
             SiteAnswer now = site(appliance);
             if (now.name() != null && !now.name().equals(rented.name)) {
-                throw new RefusedException("this site has a second one already, " + now.name()
+                throw new RefusedException("this site is already paired with " + now.name()
                         + "; first unpair them with: spillway site remove");
             }
             boolean exists = instance.exists();
             if (now.name() != null && !exists) {
-                throw new RefusedException("site " + rented.name + " is there already, and is no machine that was"
-                        + " launched in this region; to have another one, run first: spillway site remove");
+                throw new RefusedException("site " + rented.name + " is already paired, but has no launched instance in this region; to replace it, first run: spillway site remove");
             }
             if (!exists) {
                 Size size = SiteInstance.size(type, volume);
@@ -260,7 +257,7 @@ final class RentedSiteCommands {
 
     }
 
-    /** The other site, which must not be the one that clients write to. */
+    /** Returns the replication status, and fails if the named site is the primary. */
     private static SiteAnswer requireFollower(AdminClient appliance, String name)
             throws UnreachableException, RefusedException {
         SiteAnswer now = site(appliance);
@@ -285,7 +282,7 @@ final class RentedSiteCommands {
                 SiteAnswer _ = requireFollower(appliance, rented.name);
                 instance.stop();
                 out().println(
-                        "site " + rented.name + " stops; start it again with: spillway site start " + rented.name);
+                        "site " + rented.name + " is stopping; start it again with: spillway site start " + rented.name);
                 out().flush();
             });
         }
@@ -345,7 +342,8 @@ final class RentedSiteCommands {
                                 : " It is not this site's secondary.")
                         + SiteCommand.reliedOn(now));
                 if (paired) {
-                    // First: if the rest breaks, this command finds the machine again, and nothing calls it meanwhile.
+                    // Unpair first: if termination fails, a retry still finds the instance, and nothing connects to it
+                    // meanwhile.
                     appliance.execute(SiteCalls.remove());
                 }
                 progress.say("removing the machine");

@@ -252,10 +252,10 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
     }
 
     /**
-     * What a restore has brought, and under {@code problems}, a sentence each, what it could not bring. {@code newestCopy} is
-     * when the newest of the copies was made: what came later is not known. {@code lostObjects} are listed as before and
-     * cannot be read; {@code lostList} is the file that names them. After a {@code rehearsal} nothing of it is there, and
-     * {@code seconds} are what a restore would take. Only a read-only view has {@code safeUntil}.
+     * The result of a restore; {@code problems} describes what was not restored. {@code newestCopy} is the time of the
+     * newest backup, after which changes are unknown. {@code lostObjects} remain listed but unreadable, and are named
+     * in the file {@code lostList}. A {@code rehearsal} restores nothing, and {@code seconds} is its estimate. Only a
+     * read-only view has {@code safeUntil}.
      */
     @Serdeable
     record RestoreAnswer(String cluster, String node, String target, long ownerEpoch, Instant newestCopy,
@@ -264,7 +264,7 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
             List<String> fencedTargets,
             List<String> notes, @Nullable Instant safeUntil) {
 
-        /** A bucket that is there again, as of its backup in {@code target}. A protected one has all writes before {@code recoveryPoint}. */
+        /** A restored bucket, as of its backup in {@code target}. A protected one has all writes before {@code recoveryPoint}. */
         @Serdeable
         record Bucket(String name, String account, long objects, long bytes, String target, Instant asOf,
                 @Nullable Instant recoveryPoint) {}

@@ -18,7 +18,7 @@ import io.spillway.cluster.api.text.Plural;
 import io.spillway.tier.restore.RestoreReport;
 import io.spillway.tiering.target.TargetRequest;
 
-/** Says, a sentence each, what a restore could not bring and what an operator can do about it. */
+/** Describes what a restore could not recover, with remedies. */
 final class RestoreProblems {
     private RestoreProblems() {}
 
@@ -43,7 +43,7 @@ final class RestoreProblems {
                                     .orElse(""));
         }
         if (rebuilt.totals().abortedUploads() > 0) {
-            problems.add("%d multipart uploads, whose parts are gone; clients begin them again"
+            problems.add("%d multipart uploads, whose parts are lost; clients must restart them"
                     .formatted(rebuilt.totals().abortedUploads()));
         }
         report.unusable().forEach(copy -> problems
@@ -52,7 +52,7 @@ final class RestoreProblems {
                                 ? ""
                                 : "; it is a former owner's, and may need --former-recovery-key FILE")));
         report.notBrought().forEach(container -> problems.add(
-                "bucket " + container + ", of which no copy can be used; they are left in the target"));
+                "bucket " + container + ", which has no usable backup; its backups remain in the target"));
         if (report.namespace().isEmpty()) {
             problems.add(
                     "the namespace, of which there is no good copy; buckets are listed by their own files, and their"
@@ -137,7 +137,7 @@ final class RestoreProblems {
                                 + ", the earlier content is back, because later writes had not reached the target");
     }
 
-    /** What is worth knowing, and no loss. */
+    /** Returns informational notes that indicate no data loss. */
     static List<String> notes(NodeRestore.Restored restored) {
         RestoreReport report = restored.report();
         List<String> notes = new ArrayList<>(Stream.concat(

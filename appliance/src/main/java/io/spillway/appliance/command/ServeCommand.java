@@ -59,13 +59,16 @@ final class ServeCommand extends ConsoleCommand implements Callable<Integer> {
         return ExitCode.DONE;
     }
 
-    /** With a login, but not where the output goes into the system's journal, which others read. */
+    /**
+     * Returns the dashboard URL. It includes a login token unless output goes to the system journal, which others can
+     * read.
+     */
     private static String pages(Appliance appliance) {
         return appliance.login().filter(_ -> System.getenv("JOURNAL_STREAM") == null)
                 .map(link -> link + " (logs in once, within 15 minutes)").orElseGet(() -> appliance.admin().toString());
     }
 
-    /** Halts when all is stopped: after a signal Java would end with 143, and an orderly end is no failure. */
+    /** Shuts down and halts with code 0, because the JVM would otherwise exit with 143 after a signal. */
     private static void stop(Appliance appliance) {
         try {
             appliance.close();
@@ -74,7 +77,7 @@ final class ServeCommand extends ConsoleCommand implements Callable<Integer> {
         }
     }
 
-    /** Where a command that needs the node's configuration takes it from. */
+    /** The options that locate and override the node's configuration. */
     static final class ConfigurationOptions {
         @Option(names = "--config", paramLabel = "FILE", description = "The configuration file; docs/reference/configuration.md lists its keys.")
         private Optional<Path> file = Optional.empty();

@@ -36,7 +36,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class SpillwayCommand {
     private SpillwayCommand() {}
 
-    /** Runs what the words say, printing to these, and answers the exit code. */
+    /** Runs a command with the given output streams, and returns its exit code. */
     public static int run(PrintWriter out, PrintWriter err, String... given) {
         List<String> words = OldSpellings.toCurrent(withArgumentFiles(given));
         return commandLineFor(words, out, err).setExpandAtFiles(false).execute(words.toArray(String[]::new));
@@ -50,7 +50,7 @@ public final class SpillwayCommand {
         return new CommandLine(CommandSpec.create()).setUnmatchedArgumentsAllowed(true).parseArgs(words).expandedArgs();
     }
 
-    /** All commands, printing to these, and more than these. */
+    /** Builds the full command tree, with optional extra subcommands. */
     public static CommandLine commandLine(PrintWriter out, PrintWriter err, Object... more) {
         return commandLineFor(List.of(), out, err, more);
     }
@@ -68,7 +68,7 @@ public final class SpillwayCommand {
                 .setExecutionExceptionHandler(new Failures());
     }
 
-    /** The error and the way to help; the whole help only for a command that still lacks its verb. */
+    /** Prints a usage error with a hint, or the full help if the subcommand is missing. */
     private static int sayWhatIsWrong(ParameterException e, String[] arguments) {
         CommandLine command = e.getCommandLine();
         PrintWriter err = command.getErr();
@@ -99,7 +99,7 @@ public final class SpillwayCommand {
         }
     }
 
-    /** One line and an exit code for what a command may meet; a stack trace only for what is a defect. */
+    /** Maps expected failures to one line and an exit code. Only bugs print a stack trace. */
     private static final class Failures implements IExecutionExceptionHandler {
         @Override
         public int handleExecutionException(Exception e, CommandLine command, ParseResult result) {

@@ -94,7 +94,7 @@ final class TransferOptions {
                 key -> request.put("grant", FolderGrant.issue(new MasterSeal(key), text, inode, Instant.now())));
     }
 
-    /** Without it the configuration decides, as for any other client of the API. */
+    /** Reads the master key. Without it, only the configured folders are allowed, as for any API client. */
     private Optional<MasterKey> masterKey() {
         try {
             return Optional.of(MasterKey.ofReaders(appliance.localData().orElseThrow().resolve(NodeFolders.MASTER_KEY),

@@ -75,7 +75,7 @@ class OneOffRunController {
         return id.endsWith("." + DRY) ? dry(subject(id)) : OneOffRunAnswer.of(runRoutes.look(subject(id), number(id)));
     }
 
-    /** Waits a while for the end of what is open and due at the run's instant. */
+    /** Waits up to a timeout for the run's pending and due moves to finish. */
     @Deprecated
     @Post(ID + "/settle")
     @Needs(Role.AUTHOR)
@@ -102,7 +102,7 @@ class OneOffRunController {
         return Long.parseLong(number);
     }
 
-    /** Which policy to run; {@code at} is the instant that decides, now if it is left out. */
+    /** The policy to run, and the evaluation time {@code at}, which defaults to now. */
     @Serdeable
     public record OneOffRun(@Nullable String text, @Nullable Boolean dryRun, @Nullable String at) {}
 }

@@ -20,7 +20,7 @@ public record AdminConfiguration(HostPort address, Optional<Tls> tls, Metrics me
         static final List<Metrics> ALL = List.of(values());
     }
 
-    /** Where clients find the API, which listens at this port. */
+    /** Returns the admin API's URL for the bound port. */
     public URI uri(int port) {
         return URI.create((tls.isPresent() ? "https://" : "http://") + address.withPort(port));
     }

@@ -47,7 +47,7 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
         }
     }
 
-    /** Collects values: an option of its own name beats {@code --set}, which beats the file, which beats the default. */
+    /** Collects settings in this order of precedence: dedicated options, {@code --set}, the file, defaults. */
     public static final class Builder {
         private final List<Settings.Setting> assignments = new ArrayList<>();
         private final List<Settings.Setting> options = new ArrayList<>();
@@ -87,7 +87,6 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
             return this;
         }
 
-        /** An option that has a name of its own, such as {@code --data}. */
         public Builder data(String value) {
             return option(Keys.DATA, "--data", value);
         }

@@ -11,7 +11,6 @@ package io.spillway.appliance.configuration;
 record Key<T>(String name, Shape shape, ValueType<T> type, String fallback, String meaning) {
     /** How many values a key takes. */
     enum Shape {
-        /** One value. */
         SINGLE,
         /** A list: a YAML sequence, or values with commas between them. */
         LIST,

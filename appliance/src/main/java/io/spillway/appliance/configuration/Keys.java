@@ -55,14 +55,14 @@ final class Keys {
                     + " storage policy needs more copies than the metadata has; 0B to 16KiB.");
     static final Key<Duration> IDLE_UPLOADS = new Key<>("store.idle-uploads", SINGLE, ValueType.DURATION, "7d",
             "A multipart upload that receives no part for this long is aborted, and its parts are deleted; at least 1d.");
-    static final Key<Integer> KEPT_CHANGES = new Key<>("store.kept-changes", SINGLE,
+    static final Key<Integer> KEPT_CHANGES = new Key<>("store.max-change-backlog", SINGLE,
             ValueType.number(1000, 1_000_000_000), "10000000",
             "The maximum backlog of webhooks, functions and site replication, in changes of about 300 bytes each. Beyond it,"
                     + " the slowest one loses its backlog.");
     static final Key<Integer> OPEN_BUCKETS = new Key<>("store.open-buckets", SINGLE, ValueType.number(0, 100_000), "0",
             "How many buckets' metadata files stay open: at least 8, or 0 for the profile's 64 or 256. Each takes up to 1 MiB"
                     + " outside the heap, and 7 file descriptors.");
-    static final Key<Duration> LONGEST_RETENTION = new Key<>("store.longest-retention", SINGLE, ValueType.DURATION,
+    static final Key<Duration> LONGEST_RETENTION = new Key<>("store.max-retention", SINGLE, ValueType.DURATION,
             "36500d",
             "The longest object lock retention that a request can set; at least 1d. Space locked in"
                     + " compliance mode cannot be freed early.");
@@ -85,7 +85,7 @@ final class Keys {
             "How long the local copy is kept after the copy in a target is committed, in addition to a rule's keep time.");
     static final Key<Duration> GARBAGE_GRACE = new Key<>("tier.garbage-grace", SINGLE, ValueType.DURATION, "7d",
             "How long deleted objects stay in a target at least, so that a restored backup still finds them.");
-    static final Key<Duration> LONGEST_UPLOAD = new Key<>("tier.longest-upload", SINGLE, ValueType.DURATION, "1d",
+    static final Key<Duration> LONGEST_UPLOAD = new Key<>("tier.max-upload-time", SINGLE, ValueType.DURATION, "1d",
             "The maximum duration of an upload. An object counts as absent once two checks, further apart"
                     + " than this, do not find it.");
     static final Key<Duration> ERASE_WITHIN = new Key<>("tier.erase-within", SINGLE, ValueType.DURATION, "90d",
@@ -97,7 +97,7 @@ final class Keys {
     static final Key<DataSize> CACHE_SIZE = new Key<>("tier.cache-size", SINGLE, ValueType.SIZE, "10GiB",
             "The maximum size of each node's disk cache for client reads from cloud targets. It never takes more"
                     + " than a tenth of the free space of the data directory's disk. 0B turns it off.");
-    static final Key<Optional<DataSize>> BESIDE_CLIENTS = new Key<>("tier.beside-clients", SINGLE,
+    static final Key<Optional<DataSize>> BESIDE_CLIENTS = new Key<>("tier.busy-rate-limit", SINGLE,
             ValueType.optional(ValueType.SIZE), "",
             "The rate limit, per second, for moving small objects while clients are active. If unset, it"
                     + " adapts to keep client p99 latency within 1.5 times its baseline. Large objects are read eight"
@@ -271,7 +271,7 @@ final class Keys {
             ADMIN_TLS_CERTIFICATE, ADMIN_TLS_KEY, ADMIN_METRICS, LOG_LEVEL, LOG_FORM, LOG_MESSAGES, LOG_REQUESTS,
             LOG_AUDIT, LOG_FOLDER, LOG_MAX_SIZE);
 
-    /** In the order of the table. */
+    /** Lists all configuration keys in the order of the reference table. */
     static final List<Key<?>> ALL = Stream.of(GENERAL, SsoKeys.ALL, SwiftConfiguration.KEYS).flatMap(List::stream)
             .toList();
 

@@ -16,17 +16,15 @@ public record LogConfiguration(Level level, Form form, Destination messages, Des
         Path folder, DataSize maxSize) {
     private static final DataSize LEAST = new DataSize(1 << 20);
 
-    /** From which severity on messages are written. */
+    /** The minimum severity of logged messages. */
     public enum Level {
         ERROR, WARN, INFO, DEBUG
     }
 
-    /** How a line looks. */
     public enum Form {
         TEXT, JSON
     }
 
-    /** Where lines go. */
     public enum Destination {
         STDERR, FILE, OFF;
 

@@ -10,12 +10,12 @@ import io.spillway.appliance.configuration.Configuration.ConfigurationException;
 import io.spillway.cluster.ClusterConfiguration.Services;
 
 /**
- * Where a node keeps what it keeps.
+ * A node's storage paths and cluster settings.
  *
- * @param data the data directory, absolute
- * @param volumes absolute; never empty
- * @param cluster where other nodes reach this one
- * @param services what it tells them of itself
+ * @param data the absolute data directory
+ * @param volumes absolute paths; never empty
+ * @param cluster the address at which other nodes reach this one
+ * @param services the attributes that it advertises to them
  */
 public record NodeConfiguration(Path data, List<Path> volumes, Profile profile, Optional<HostPort> cluster,
         Services services) {

@@ -45,7 +45,7 @@ public record S3Configuration(HostPort address, Optional<String> domain, String 
         return GatewayLimits.DEFAULT.withConcurrency(maxConnections.orElse(requests * (small ? 8 : 16)), requests);
     }
 
-    /** Where clients find the gateway, which listens at this port. */
+    /** Returns the gateway's URL for the bound port. */
     public URI uri(int port) {
         return URI.create((tls.isPresent() ? "https://" : "http://") + address.withPort(port));
     }

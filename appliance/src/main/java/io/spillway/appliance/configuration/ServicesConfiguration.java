@@ -14,7 +14,7 @@ import io.spillway.cluster.ClusterConfiguration.Services;
 import io.spillway.cluster.conscience.Scoring;
 import io.spillway.cluster.conscience.Scoring.Score;
 
-/** What a node tells the others of itself, and how it scores all services. */
+/** Reads a node's advertised attributes and its score formulas. */
 final class ServicesConfiguration {
     private ServicesConfiguration() {}
 

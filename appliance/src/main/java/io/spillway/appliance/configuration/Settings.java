@@ -7,18 +7,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import io.spillway.admin.ConfigurationAnswer;
 import io.spillway.appliance.configuration.Configuration.ConfigurationException;
 import io.spillway.policy.language.Suggestion;
 
-/** The values that were given, later ones in place of earlier ones, each under a known key. */
+/** The supplied configuration values. Later values override earlier ones, and unknown keys are rejected. */
 final class Settings {
+    /** The keys of earlier releases, each with its current name. */
+    static final SortedMap<String, String> ALIASES = new TreeMap<>(Map.of(
+"tier.beside-clients", "tier.busy-rate-limit",
+"tier.longest-upload", "tier.max-upload-time",
+"store.longest-retention", "store.max-retention",
+"store.kept-changes", "store.max-change-backlog"));
+
     private final SequencedMap<String, Setting> given = new LinkedHashMap<>();
 
     Settings(Collection<Setting> inOrder) throws ConfigurationException {
-        for (Setting setting : inOrder) {
+        for (Setting written : inOrder) {
+            var setting = new Setting(ALIASES.getOrDefault(written.key(), written.key()), written.values(), written.origin());
             if (Keys.ALL.stream().noneMatch(key -> key.covers(setting.key()))) {
                 throw new ConfigurationException(unknown(setting));
             }
@@ -48,7 +58,7 @@ final class Settings {
         return values;
     }
 
-    /** The given keys of a family, by what stands in the place of NAME. */
+    /** Returns the values of a key family, indexed by the NAME part of each key. */
     <T> SequencedMap<String, T> family(Key<T> key) throws ConfigurationException {
         SequencedMap<String, T> values = new LinkedHashMap<>();
         for (Map.Entry<String, Setting> entry : given.entrySet()) {
@@ -72,6 +82,10 @@ final class Settings {
             set.forEach(setting -> all.add(new ConfigurationAnswer.Setting(setting.key(),
                     String.join(", ", setting.values()), setting.origin(), key.fallback(), key.meaning())));
         }
+        // Programs look settings up in this list by their earlier keys too.
+        ALIASES.forEach((alias, key) -> all.stream().filter(entry -> entry.key().equals(key)).findFirst()
+                .ifPresent(entry -> all.add(new ConfigurationAnswer.Setting(alias, entry.value(), entry.origin(),
+                        entry.fallback(), "An earlier name of " + key + "."))));
         return all;
     }
 

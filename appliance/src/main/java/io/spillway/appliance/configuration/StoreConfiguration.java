@@ -16,17 +16,16 @@ import io.spillway.cluster.placement.StoragePolicy;
 import io.spillway.cluster.store.StoreSettings;
 
 /**
- * How objects are kept.
+ * The settings of the local object store.
  *
- * @param inlineMax up to which size an object of one copy is kept in its container's file
- * @param keptChanges for followers of the buckets' change logs that are behind
- * @param longestRetention for how long a request can lock an object
- * @param accountLimits what an account may have that has no limit of its own; what is absent is not limited
+ * @param inlineMax the maximum size of an object stored in its container's file
+ * @param keptChanges the maximum backlog of change log consumers
+ * @param longestRetention the maximum object lock period
+ * @param accountLimits the default account quotas; absent means unlimited
  */
 public record StoreConfiguration(StoragePolicies storagePolicies, DataSize metachunkSize, DataSize inlineMax,
         Duration idleUploads, long keptChanges, Duration longestRetention, Map<Limit, Long> accountLimits,
         int openBuckets) {
-    /** The store's own unit. */
     private static final long UNIT = 64L << 10;
 
     public StoreConfiguration {
@@ -44,7 +43,7 @@ public record StoreConfiguration(StoragePolicies storagePolicies, DataSize metac
             throw new IllegalArgumentException(
                     Keys.OPEN_BUCKETS.name() + " is " + openBuckets + "; choose at least 8, or 0 for the default");
         }
-        // A part may take 12 hours, and shows only when it is there.
+        // A part's upload may take 12 hours, and counts as activity only when it completes.
         if (idleUploads.compareTo(Duration.ofDays(1)) < 0) {
             throw new IllegalArgumentException(Keys.IDLE_UPLOADS.name() + " is " + idleUploads.toHours()
                     + " hours; choose at least 1d, or a running upload could be aborted");

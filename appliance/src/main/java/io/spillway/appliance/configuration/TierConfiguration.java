@@ -12,14 +12,14 @@ import io.spillway.tier.engine.EngineSettings;
 import io.spillway.tier.move.MoveSettings;
 import io.spillway.tier.move.PackLimits;
 
-/** How bytes are moved out and back, how long what is left over stays, and what storage costs besides the usual prices. */
+/** The settings of tiering, garbage collection and custom prices. */
 public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Duration longestUpload,
         Duration eraseWithin, int parallelMoves, DataSize cacheSize, Optional<DataSize> besideClients,
         Duration interval,
         Duration backupInterval, AuditSettings audit,
         Optional<Path> contract,
         Optional<String> disks) {
-    /** Or each deletion would have a whole pack rewritten. */
+    /** With a shorter delay, every deletion would rewrite a whole pack. */
     private static final Duration LEAST_DEAD = Duration.ofDays(7);
     private static final DataSize LEAST_BESIDE_CLIENTS = new DataSize(1 << 20);
     /** The slowest restore from an archive class takes two days, and a pack is tried once a day. */
@@ -52,7 +52,7 @@ public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Du
         }
     }
 
-    /** The time that a deleted object stays in any case, and after it its pack. */
+    /** Returns the combined grace periods of a deleted object and then its pack. */
     private static Duration graces(Duration garbageGrace, Duration backupInterval) {
         return garbageGrace.plus(backupInterval).multipliedBy(2);
     }
@@ -74,7 +74,7 @@ public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Du
         return new DataSize(Math.min(Runtime.getRuntime().availableProcessors(), 10) * LEAST_BESIDE_CLIENTS.bytes());
     }
 
-    /** The same as the engine takes it. */
+    /** Converts these settings for the tiering engine. */
     public EngineSettings engine() {
         return new EngineSettings(parallelMoves,
                 besideClients.orElseGet(TierConfiguration::initialBesideClients).bytes(), besideClients.isEmpty(),
@@ -86,16 +86,15 @@ public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Du
     }
 
     /**
-     * How small objects travel, where their target says nothing else. Dead bytes may lie beside others for what is left of the time when an object's own grace is
-     * over, and before that of the pack; each of these also waits for a backup. A pack in an archive class takes its time to
-     * be readable.
+     * Returns the default pack limits. Dead bytes may stay in a pack for the erase deadline minus the grace periods of
+     * the object and the pack, each of which also waits for a backup, and minus the archive restore time.
      */
     private PackLimits packs() {
         return new PackLimits(PackLimits.DEFAULT.bytes(), PackLimits.DEFAULT.objects(),
                 eraseWithin.minus(graces(garbageGrace, backupInterval)).minus(RESTORE));
     }
 
-    /** Who gives garbage less time than usual does not want to wait longer for what goes with it. */
+    /** Caps an interval at the garbage grace period, so that a short grace also shortens related waits. */
     private Duration atMostGrace(Duration usual) {
         return garbageGrace.isPositive() && garbageGrace.compareTo(usual) < 0 ? garbageGrace : usual;
     }

@@ -65,7 +65,7 @@ record ValueType<T>(String name, Function<String, T> reader) {
         });
     }
 
-    /** One of these constants, in small letters. */
+    /** Returns a type that accepts these constants in lower case. */
     static <E extends Enum<E>> ValueType<E> oneOf(List<E> choices) {
         List<String> names = choices.stream().map(choice -> choice.name().toLowerCase(Locale.ROOT)).toList();
         String all = String.join(", ", names.subList(0, names.size() - 1)) + " or " + names.getLast();
@@ -122,7 +122,7 @@ record ValueType<T>(String name, Function<String, T> reader) {
         try {
             return Path.of(text).toAbsolutePath().normalize();
         } catch (InvalidPathException e) {
-            throw new IllegalArgumentException("write the path of a folder; this is none: " + e.getReason(), e);
+            throw new IllegalArgumentException("write a valid folder path: " + e.getReason(), e);
         }
     }
 }

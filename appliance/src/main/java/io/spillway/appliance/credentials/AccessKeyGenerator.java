@@ -7,7 +7,7 @@ import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.datadirectory.AdminToken;
 
-/** Makes access keys of the lengths that AWS gives, so that no client stumbles over them. */
+/** Generates access keys with the same lengths as AWS, for client compatibility. */
 public final class AccessKeyGenerator {
     private static final String ID_PREFIX = "SPWY";
     private static final String ID_ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";

@@ -37,7 +37,6 @@ public final class AdminKeys {
     /** The name under which the token of the data directory acts. */
     public static final String OWNER = "admin-token";
     private static final int TOKEN_BYTES = 32;
-    /** People and programs that administer one appliance. */
     private static final int MOST = 1000;
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9._@-]{0,63}");
 
@@ -45,7 +44,7 @@ public final class AdminKeys {
     private final Secret owner;
     private final SecureRandom random;
     private final Clock clock;
-    /** Not the lock of writers, which may wait for a quorum. */
+    /** Loading has its own lock, because writers may hold theirs while waiting for a quorum. */
     private final Object loading = new Object();
     private volatile Loaded loaded;
 
@@ -63,7 +62,7 @@ public final class AdminKeys {
             return false;
         }
 
-        /** An empty key is deleted. */
+        /** Stores a key, or deletes it if the value is empty. */
         void write(String name, Optional<String> key) throws IOException;
     }
 
@@ -121,20 +120,20 @@ public final class AdminKeys {
 
     /** What a caller may do; each role may do what those before it may. */
     public enum Role {
-        /** Whoever reaches the port, without a key. */
+        /** Any caller, without authentication. */
         ANYONE,
-        /** Looks at everything and changes nothing. */
+        /** Has read-only access. */
         VIEWER,
         /** Writes policies and runs them, and recalls objects. */
         AUTHOR,
-        /** Does everything. */
+        /** Has full access. */
         OPERATOR;
 
         public boolean includes(Role needed) {
             return compareTo(needed) >= 0;
         }
 
-        /** The role that an operator can give to a key. */
+        /** Parses the name of an assignable role. */
         public static Role named(String text) {
             for (Role role : List.of(VIEWER, AUTHOR, OPERATOR)) {
                 if (role.toString().equals(text)) {
@@ -184,7 +183,7 @@ public final class AdminKeys {
         return loaded.byDigest;
     }
 
-    /** Whose token this is. */
+    /** Returns the key that a token belongs to. */
     public Optional<Entry> find(String token) {
         return Optional.ofNullable(byDigest().get(digest(new Secret(token))));
     }
@@ -196,9 +195,9 @@ public final class AdminKeys {
     }
 
     /**
-     * Makes a key and answers its token, which is kept nowhere.
+     * Creates a key and returns its token, which is not stored.
      *
-     * @throws IllegalArgumentException if the name is not legal or taken
+     * @throws IllegalArgumentException if the name is invalid or already in use
      */
     public synchronized Secret create(String name, Role role) throws IOException {
         if (!NAME.matcher(name).matches() || name.equals(OWNER)) {
@@ -217,7 +216,7 @@ public final class AdminKeys {
         return token;
     }
 
-    /** Whether there was such a key; it opens nothing from now on. */
+    /** Deletes a key with immediate effect, and returns whether it existed. */
     public synchronized boolean delete(String name) throws IOException {
         if (list().stream().noneMatch(entry -> entry.name().equals(name))) {
             return false;
@@ -234,7 +233,7 @@ public final class AdminKeys {
         }
     }
 
-    /** Tokens are random and long, so a plain digest cannot be turned back, and looking one up tells nothing by its time. */
+    /** Tokens are long and random, so an unsalted digest is irreversible and lookup timing reveals nothing. */
     private static String digest(Secret token) {
         return HexFormat.of().formatHex(
                 Digests.sha256().digest(token.reveal().getBytes(StandardCharsets.UTF_8)));

@@ -18,7 +18,7 @@ import io.spillway.cluster.datadirectory.PrivateFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first access key of an appliance, in {@code credentials} of the data directory in the form of AWS's own file, so
+ * The root access key of an appliance, in {@code credentials} of the data directory in the form of AWS's own file, so
  * that clients can be pointed at it. It is taken from the environment, or generated; there is no default.
  */
 public final class RootCredentials {
@@ -36,7 +36,7 @@ public final class RootCredentials {
     }
 
     /**
-     * The key of the data directory; made at the first start.
+     * Returns the root key, creating it at the first start.
      *
      * @throws CredentialsException if the environment names another key than the file
      */

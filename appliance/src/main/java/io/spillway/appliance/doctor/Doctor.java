@@ -67,27 +67,24 @@ public final class Doctor {
         this.processes = processes;
     }
 
-    /** How bad a finding is. */
     public enum Grade {
-        /** In order. */
         OK,
-        /** Works now, and will not for ever. */
+        /** The node works now, but is likely to fail later. */
         WARNING,
-        /** Does not work. */
         FAILURE
     }
 
     /**
-     * What was found.
+     * The result of one check.
      *
-     * @param remedy what to do; empty if the thing is in order
+     * @param remedy empty if the check passed
      */
     public record Finding(Grade grade, String what, String remedy) {}
 
     /**
-     * Examines everything.
+     * Runs all checks.
      *
-     * @param process of the appliance, if one runs
+     * @param process the appliance's PID, if it is running
      */
     public List<Finding> examine(Optional<Long> process) {
         findings.clear();
@@ -136,7 +133,7 @@ public final class Doctor {
             Instant made = DataDirectory.identityOf(data).map(NodeIdentity::created).orElse(Instant.EPOCH);
             if (clock.instant().isBefore(made)) {
                 bad(Grade.FAILURE, "the clock shows " + clock.instant() + ", before the data directory was made",
-                        "set the clock; policies move objects by their age, and clients are refused by their time");
+                        "set the clock; policies and request signatures depend on it");
                 return;
             }
         } catch (DataDirectoryException e) {
@@ -144,9 +141,9 @@ public final class Doctor {
             return;
         }
         if (runs(TIME_KEEPERS)) {
-            good("a time service keeps the clock right");
+            good("a time service synchronizes the clock");
         } else {
-            bad(Grade.WARNING, "no time service runs here, so nothing seems to keep the clock right",
+            bad(Grade.WARNING, "no time service runs here, so the clock may drift",
                     "apt install chrony; S3 refuses clients whose clock differs by 15 minutes");
         }
     }

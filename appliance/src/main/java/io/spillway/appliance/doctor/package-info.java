@@ -1,4 +1,4 @@
-/** Looks for what is wrong or soon will be, on a node whose appliance may run or not. It changes nothing. */
+/** Diagnoses current and impending problems on a running or stopped node, without changing it. */
 @NullMarked
 package io.spillway.appliance.doctor;
 

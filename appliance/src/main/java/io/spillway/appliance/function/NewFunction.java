@@ -53,7 +53,7 @@ record NewFunction(@Nullable String name, @Nullable String account, @Nullable Li
         return given.matches("\\d{1,9}ms")
                 ? Long.parseLong(given.replace("ms", ""))
                 : DurationText.parse(given).orElseThrow(() -> new HttpStatusException(HttpStatus.BAD_REQUEST,
-                        "\"" + given + "\" is no duration; write it like 500ms, 10s or 5m")).toMillis();
+                        "\"" + given + "\" is not a valid duration; write it like 500ms, 10s or 5m")).toMillis();
     }
 
     @Override

@@ -45,7 +45,7 @@ class BackgroundJobController {
         this.activity = activity;
     }
 
-    /** The open jobs, then the last that have failed, then the last others. */
+    /** Lists active jobs, then recently failed ones, then other recent ones. */
     @Get
     @Needs(Role.VIEWER)
     List<BackgroundJobAnswer> listJobs(@QueryValue @Nullable String kind)

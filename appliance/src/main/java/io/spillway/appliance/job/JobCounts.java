@@ -21,7 +21,7 @@ public final class JobCounts {
         this.sources = sources.stream().filter(source -> !(source instanceof PolicyRunSource)).toList();
     }
 
-    /** By kind and state, with zeros. A kind that cannot be read is left out. */
+    /** Counts jobs by kind and state, including zero counts. A kind that cannot be read is omitted. */
     public Map<List<String>, Integer> count(Namespaces namespaces) {
         Map<List<String>, Integer> counts = new HashMap<>();
         for (JobSource source : sources) {

@@ -208,7 +208,7 @@ final class JobView {
         Optional.ofNullable(limit).orElseThrow(() -> refusal("limit")).set(bytesPerSecond);
     }
 
-    /** Its kind and state, as labels of a metric. */
+    /** Returns the job's kind and state as metric labels. */
     List<String> labels() {
         return List.of(kind, state.label());
     }

@@ -56,7 +56,7 @@ final class PolicyRunSource implements JobSource {
         return List.of("policy");
     }
 
-    /** Of finished runs, only the newest of each policy. */
+    /** Lists active runs, and the newest finished run of each policy. */
     @Override
     public List<JobView> list(NamespaceName namespace) throws ObjectStoreException {
         // The runs are read first: one that ends in between may have planned more moves.
@@ -120,7 +120,7 @@ final class PolicyRunSource implements JobSource {
                 .begun(run.asked()).problem(run.problem()).meters(meter -> isOf(run, meter))
                 .failures(waits.getOrDefault(false, List.of())).findings(waits.getOrDefault(true, List.of()))
                 .failures(open ? 0 : abandoned(run),
-                        "moves that were given up or superseded (spillway object explain tells why)")
+                        "moves that were given up or superseded (spillway object explain shows why)")
                 .otherwise("to plan no more moves, run: spillway policy pause " + NamespaceName.local(run.policy()));
     }
 

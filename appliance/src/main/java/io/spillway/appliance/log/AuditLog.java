@@ -26,7 +26,7 @@ import io.spillway.appliance.log.LineEncoder.Line;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Every change through the administration API that its caller's role allows, done or not. */
+/** Records every authorized change request to the admin API, whether or not it succeeded. */
 public final class AuditLog {
     static final String NAME = "spillway.audit";
     static final String FILE = "audit.log";
@@ -40,7 +40,7 @@ public final class AuditLog {
     private AuditLog() {}
 
     /**
-     * Whether the line of one more change has a place for certain. If not, the change must not begin: no change goes
+     * Returns whether the queue can accept another entry. If not, the change must be refused, so that none goes
      * unrecorded.
      */
     public static boolean hasRoom() {
@@ -65,7 +65,8 @@ public final class AuditLog {
         var logger = (ch.qos.logback.classic.Logger) LOG;
         var event = new LoggingEvent(NAME, logger, Level.INFO, "change", null,
                 new Object[]{new Change(who, what, on, status, client)});
-        // Replicas take equal lines for one, so no two share a millisecond. A clock that was set back is followed.
+        // Replicas deduplicate equal lines, so each gets a unique millisecond. Timestamps follow a clock that was set
+        // back.
         event.setTimeStamp(LAST_MILLIS.accumulateAndGet(event.getTimeStamp(),
                 (last, now) -> now > last || now < last - 1000 ? now : last + 1));
         if (logger.isInfoEnabled()) {

@@ -21,11 +21,11 @@ public final class FirstLog extends ContextAwareBase implements Configurator {
         root.setLevel(Level.WARN);
         root.addAppender(Logs.started(logs, new ConsoleAppender<>(), Logs.MESSAGES, Form.TEXT, true));
         logs.getLogger("io.spillway").setLevel(Level.INFO);
-        // It logs the failure to listen that it also throws, and that the start tells in one line.
+        // This logger duplicates bind failures, which startup already reports in one line.
         logs.getLogger("io.micronaut.http.server.netty.NettyHttpServer").setLevel(Level.OFF);
-        // On a busy machine it reports each pause of some hundred milliseconds, with which nobody can do anything.
+        // On a busy machine, this logger reports every short JVM pause, which is not actionable.
         logs.getLogger("org.apache.ratis.util.JvmPauseMonitor").setLevel(Level.ERROR);
-        // While a node is away, the others say so several times a second. The command "spillway cluster status" does too.
+        // This logger reports an unreachable node several times a second; "spillway cluster status" already shows it.
         logs.getLogger("org.apache.ratis.grpc").setLevel(Level.ERROR);
         // The log interrupts its own writer to stop quickly, and may do so a moment before the writer expects it.
         logs.getLogger("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogWorker").setLevel(Level.ERROR);

@@ -69,7 +69,7 @@ final class LineEncoder extends EncoderBase<ILoggingEvent> {
         });
     }
 
-    /** Whether no reader can take the text for more than one value. */
+    /** Returns whether the text is safe to log without quotes. */
     private static boolean isOneWord(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -137,9 +137,9 @@ final class LineEncoder extends EncoderBase<ILoggingEvent> {
         }
     }
 
-    /** A log line of named values instead of a sentence. It is made on the writing thread, so making it costs no request time. */
+    /** A structured log entry. The writer thread builds its fields, so they add no request latency. */
     interface Line {
-        /** In the order of the line; values are text or numbers. */
+        /** Returns the fields in output order, as strings or numbers. */
         Map<String, Object> values();
     }
 }

@@ -29,7 +29,7 @@ public final class Logs implements AutoCloseable {
     /** Held here because java.util.logging forgets the level of a logger that nothing references. */
     private static final java.util.logging.Logger GRPC_CHANNELS = java.util.logging.Logger
             .getLogger("org.apache.ratis.thirdparty.io.grpc.internal.ManagedChannelImpl");
-    /** Files of each log that are full, besides the one that is written. */
+    /** The number of rotated files kept for each log. */
     private static final int OLD_FILES = 3;
     static final String MESSAGES = "messages";
 
@@ -41,7 +41,7 @@ public final class Logs implements AutoCloseable {
         this.configuration = configuration;
     }
 
-    /** Sends messages, requests and changes where the configuration wants them. */
+    /** Opens the application, request and audit logs at their configured destinations. */
     public static Logs open(LogConfiguration configuration) throws IOException {
         // It prints a stack trace every few seconds while the name of a stopped container does not resolve.
         GRPC_CHANNELS.setLevel(java.util.logging.Level.SEVERE);

@@ -20,10 +20,13 @@ import io.spillway.appliance.log.LineEncoder.Line;
 final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     /** Half a second of 16,000 requests a second, or 4 MiB. */
     private static final int MOST = 8192;
-    /** While lines come fast they are written together, which takes a wake-up and a system call for all of them. */
+    /** Lines are batched for this long, so that they share one wake-up and system call. */
     private static final long GATHER_MILLIS = 50;
     private static final long STOP_MILLIS = 2000;
-    /** More than the administration port has connections: each may have a change under way whose line comes later. */
+    /**
+     * The reserve exceeds the admin port's connection limit, since each connection may have a change in progress that
+     * is logged later.
+     */
     private static final int RESERVE = 1024;
 
     private final OutputStreamAppender<ILoggingEvent> target;
@@ -47,7 +50,7 @@ final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     protected void append(ILoggingEvent event) {
         Object[] arguments = event.getArgumentArray();
         if (arguments == null || arguments.length != 1 || !(arguments[0] instanceof Line)) {
-            // Its arguments may change before it is written; a Line never does.
+            // Arguments may change before they are written, but a structured entry is immutable.
             event.prepareForDeferredProcessing();
         }
         if (!queue.offer(event)) {
@@ -55,7 +58,7 @@ final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
         }
     }
 
-    /** Whether lines of requests that begin now will surely find a place. */
+    /** Returns whether the queue has capacity for the entries of requests that start now. */
     boolean hasRoom() {
         return queue.remainingCapacity() > RESERVE;
     }
@@ -64,7 +67,7 @@ final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
         return dropped.sum();
     }
 
-    /** Writes what is queued, for a moment at most. */
+    /** Flushes the queue, waiting up to two seconds. */
     @Override
     public void stop() {
         super.stop();
@@ -76,7 +79,7 @@ final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
         }
         if (!writer.isAlive()) {
             target.stop();
-        } // Else its disk hangs, and whoever stopped it would wait for the disk.
+        } // If the writer is still alive, its disk is hung, and stopping the target would block.
     }
 
     private void write() {

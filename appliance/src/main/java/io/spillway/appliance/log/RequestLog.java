@@ -8,7 +8,7 @@ import io.spillway.gateway.s3.http.RequestObserver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A line for each S3 request. Keys of objects are not in it: what a company calls its files is not for every log reader. */
+/** Logs each S3 request. Object keys are omitted, because file names may be confidential. */
 public final class RequestLog implements RequestObserver {
     static final String NAME = "spillway.requests";
     private static final Logger LOG = LoggerFactory.getLogger(NAME);

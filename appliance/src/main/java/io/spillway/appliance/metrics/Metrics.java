@@ -43,7 +43,7 @@ public final class Metrics implements RequestObserver, AutoCloseable {
     private static final String PREFIX = "spillway.";
     private static final String OPERATION = "operation";
     private static final String NO_OPERATION = "none";
-    /** From a small GET to a client's patience. */
+    /** The histogram spans from a small GET to a typical client timeout. */
     private static final Duration[] BUCKETS = List.of(1, 2, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 10_000, 60_000)
             .stream().map(Duration::ofMillis).toArray(Duration[]::new);
 
@@ -57,7 +57,7 @@ public final class Metrics implements RequestObserver, AutoCloseable {
     private final Counter functionReads;
     private final Counter functionWrites;
     private final List<Timer> functionRuns;
-    /** At most as many as there are operations, and these by status. */
+    /** The meters of each S3 operation, which bounds this map. */
     private final Map<String, Requests> requests = new ConcurrentHashMap<>();
     private final Map<Map.Entry<String, Integer>, Counter> swiftRequests = new ConcurrentHashMap<>();
 
@@ -179,7 +179,7 @@ public final class Metrics implements RequestObserver, AutoCloseable {
                 "status", Integer.toString(status)).increment();
     }
 
-    /** In the text format of Prometheus. */
+    /** Returns all metrics in the Prometheus text format. */
     public String scrape() {
         state.refresh();
         return registry.scrape();

@@ -67,9 +67,9 @@ import io.spillway.tiering.target.admin.TargetAdministration;
 import io.spillway.transfer.job.TransferJob;
 import io.spillway.transfer.job.TransferJobs;
 
-/** How the appliance stands at the moment of a scrape; between scrapes nothing is measured. */
+/** Collects the appliance's state metrics on each scrape. */
 public final class StateMetrics {
-    /** Containers with garbage are counted up to here; more is as alarming. */
+    /** Counting stops here, because a higher count would be no more informative. */
     private static final int MOST_GARBAGE = 1000;
     /** What alarms are about. Anything else is counted as other, so that no label grows with the data. */
     private static final Set<String> ALARM_KINDS = Set.of("target", "object", "volume", "bucket", "policy", "backup",
@@ -79,19 +79,19 @@ public final class StateMetrics {
     private final MeterRegistry registry;
     private final Sources sources;
     private final Map<String, MultiGauge> gauges = new LinkedHashMap<>();
-    /** What function counters read, whoever scrapes: the newest value of each. */
+    /** The latest value of each function counter, shared by all scrapers. */
     private final Map<String, Double> counts = new ConcurrentHashMap<>();
-    /** What the cluster itself has found damaged or full. */
+    /** The subjects of the cluster's damage and capacity alarms. */
     private List<String> damages = List.of();
 
     /**
-     * Whom the metrics ask.
+     * The services that supply metric values.
      *
      * @param certificates by port
-     * @param jobs how far each is on this node
-     * @param directory the folder with the log and the metadata
+     * @param jobs the progress of each job on this node
+     * @param directory the folder with the Raft log and metadata
      * @param droppedLines by log
-     * @param site how the site that follows does, if there are two
+     * @param site the replication lag, if there is a secondary
      */
     public record Sources(ClusterView view, Garbage garbage, TargetAdministration targets, PolicyRegistry policies,
             TieringEngine engine, MeteredTransitions moves, TierStatistics census, BackupScheduler backups,
@@ -109,7 +109,7 @@ public final class StateMetrics {
         this.sources = sources;
     }
 
-    /** Looks at everything; a part that does not answer leaves its metrics out, which alerts can tell. */
+    /** Updates all metrics. Those of an unavailable component are omitted, which alert rules can detect. */
     synchronized void refresh() {
         Optional<TierStatistics.Count> census = sources.census().latest();
         cluster(census);
@@ -302,7 +302,9 @@ public final class StateMetrics {
                 use -> calls(target.record().name(), use)));
     }
 
-    /** What holds at all times: versions point to proven objects only, and each object in a target belongs to something. */
+    /**
+     * Reports on two invariants: versions refer only to verified objects, and every object in a target has an owner.
+     */
     private void audits() {
         Map<Tags, Number> unproven = new LinkedHashMap<>();
         Map<Tags, Number> unowned = new LinkedHashMap<>();
@@ -323,7 +325,7 @@ public final class StateMetrics {
                         Duration.between(ended, sources.clock().instant()).toSeconds()));
             }
         } catch (ObjectStoreException _) {
-            // Left out, like other parts that do not answer.
+            // Unavailable audit metrics are omitted.
         }
         gauge("target.unproven.objects",
                 "Referenced objects in a target whose last verification failed; a pack counts as one. Must be 0.",
@@ -386,7 +388,7 @@ public final class StateMetrics {
                 left.put(Tags.of("port", port),
                         Duration.between(sources.clock().instant(), certificate.getNotAfter().toInstant()).toSeconds());
             } catch (IOException | CertificateException _) {
-                // As one that has ended: a restart would not find it.
+                // An unreadable certificate counts as expired, because a restart could not load it.
                 left.put(Tags.of("port", port), 0);
             }
         });

@@ -1,4 +1,4 @@
-/** What Prometheus reads: requests as they end, and how the appliance stands when it is asked. */
+/** Prometheus metrics: request meters, and state that is collected on each scrape. */
 @NullMarked
 package io.spillway.appliance.metrics;
 

@@ -18,7 +18,10 @@ public final class NativeLibraries {
 
     private NativeLibraries() {}
 
-    /** Uses this folder, whose data directory is claimed; a folder that the operator set for Java stays. */
+    /**
+     * Empties the folder and selects it for native libraries, unless the operator has set another. The data directory
+     * must be locked.
+     */
     public static void keepIn(Path folder) throws IOException {
         Files.createDirectories(folder);
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {

@@ -46,7 +46,7 @@ public final class NodeFolders {
         }
     }
 
-    /** Makes all that is missing of what the configuration names; what is there stays as it is. */
+    /** Creates the data directory and volumes that are missing, and leaves existing ones unchanged. */
     public Initialised initialise() throws DataDirectoryException, StartException {
         try (DataDirectory directory = DataDirectory.claim(configuration.data())) {
             Optional<NodeIdentity> known = directory.identity();
@@ -57,17 +57,17 @@ public final class NodeFolders {
             }
             return new Initialised(identity, made);
         } catch (IOException e) {
-            throw new StartException("the data directory " + configuration.data() + " cannot be left: " + e, e);
+            throw new StartException("the data directory " + configuration.data() + " cannot be released: " + e, e);
         }
     }
 
-    /** Asks other nodes to take this one in. */
+    /** Requests this node's admission to a cluster. */
     public interface Question {
-        /** @param volumes the used ones that it brings */
+        /** @param volumes the existing volumes that the node brings */
         ClusterJoin ask(List<VolumeIdentity> volumes) throws IOException;
     }
 
-    /** Makes the data directory of a node that joins others. They are asked last, since an invitation is good once. */
+    /** Creates the data directory of a joining node. Local checks come first, because an invitation is single-use. */
     public void join(Question others) throws DataDirectoryException, StartException {
         try (DataDirectory directory = DataDirectory.claim(configuration.data())) {
             if (directory.identity().isPresent()) {
@@ -83,7 +83,7 @@ public final class NodeFolders {
             joining.keep(configuration.data());
             directory.complete();
         } catch (IOException e) {
-            throw new StartException("the data directory " + configuration.data() + " cannot be made: " + e, e);
+            throw new StartException("the data directory " + configuration.data() + " cannot be created: " + e, e);
         }
     }
 
@@ -111,8 +111,8 @@ public final class NodeFolders {
     }
 
     /**
-     * Claims the data directory, and makes it where there is none. A volume is made only inside a data directory that
-     * is made: one that is missing from an old data directory, or elsewhere, is a disk that is not mounted.
+     * Locks the data directory, creating it if needed. Volumes are created only inside a new data directory, because
+     * any other missing volume indicates an unmounted disk.
      */
     public DataDirectory claim() throws DataDirectoryException, StartException {
         if (!DataDirectory.isComplete(configuration.data())) {

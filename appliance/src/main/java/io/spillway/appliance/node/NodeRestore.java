@@ -70,8 +70,8 @@ import io.spillway.tiering.target.RestoreSource;
 import io.spillway.tiering.target.RestoreTargets;
 
 /**
- * Makes the data directory of a lost node anew. It is complete when its identity is written, which comes last; one that
- * was cut short before is refused by every start, and is made again from nothing by another restore.
+ * Rebuilds the data directory of a lost node. The identity is written last, so an interrupted restore cannot be
+ * started, and the next restore begins from scratch.
  */
 public final class NodeRestore {
     private static final String SCRATCH = "scratch";
@@ -112,9 +112,9 @@ public final class NodeRestore {
 
     /** What a restore is for. */
     public sealed interface Purpose {
-        /** The node that is made takes the target over. */
+        /** The restored node takes over the target. */
         Purpose NODE = new Node();
-        /** Only the target is read, and of the node that is made nothing stays but the list of lost objects. */
+        /** A dry run, which only reads the target and leaves only the list of lost objects. */
         Purpose REHEARSAL = new Rehearsal();
 
         record Node() implements Purpose {}
@@ -126,7 +126,7 @@ public final class NodeRestore {
     }
 
     /**
-     * What was kept of the lost node elsewhere.
+     * The keys that the operator supplies for a restore.
      *
      * @param masterKey a copy of the file
      * @param recoveryKey without which encrypted backups and objects cannot be read
@@ -176,7 +176,7 @@ public final class NodeRestore {
             }
             switch (purpose) {
                 case Purpose.Node _,Purpose.View _ -> {
-                    // Last, since what is written on disks elsewhere outlives a restore that is refused.
+                    // Volumes are created last, because writes to other disks would outlive a failed restore.
                     NodeFolders.makeVolumes(identity, node.volumes());
                     AdoptedVolumes.add(data, identity.node(), volumes);
                     directory.complete();
@@ -268,7 +268,7 @@ public final class NodeRestore {
     private Secrets.Kept take(Path masterKey, Path place) throws IOException {
         if (!MasterKey.mayBe(masterKey)) {
             throw new IOException("--master-key " + masterKey + " has " + Files.size(masterKey)
-                    + " bytes, so it is no master key; name a copy of the lost node's master.key");
+                    + " bytes, so it is not a master key; name a copy of the lost node's master.key");
         }
         PrivateFile.copy(masterKey, place);
         MasterKey master = MasterKey.load(place, false, masterKeys, random);
@@ -345,7 +345,7 @@ public final class NodeRestore {
         return doubtful;
     }
 
-    /** Pointers to a pair name two targets. Whoever misses one of them reads the other, and wants both again. */
+    /** Expands each pair into its two targets, so that a missing one is reported even if its mirror is readable. */
     private static Stream<Rebuilt.Target> each(List<Rebuilt.Target> pointed) {
         Map<Rebuilt.Target, Long> versions = new LinkedHashMap<>();
         for (Rebuilt.Target target : pointed) {
@@ -381,7 +381,7 @@ public final class NodeRestore {
         }
     }
 
-    /** The lost node's own, where a volume tells it; where none is left, nothing asks for it. */
+    /** Reuses the lost node's ID from a surviving volume. Without volumes, nothing depends on that ID. */
     private NodeIdentity identity(ClusterId cluster, List<VolumeIdentity> volumes) {
         NodeId node = volumes.isEmpty() ? new NodeId(UUID.randomUUID()) : volumes.getFirst().node();
         // The first start raises the format to the level of what was restored.

@@ -40,7 +40,7 @@ public record ReadOnlyView(Instant safeUntil) {
         return Files.exists(data.resolve(FILE));
     }
 
-    /** Empty for any other data directory. */
+    /** Returns the read-only view in the data directory, or empty if the directory is not such a view. */
     public static Optional<ReadOnlyView> in(Path data) throws StartException {
         if (!isAt(data)) {
             return Optional.empty();
@@ -81,7 +81,7 @@ public record ReadOnlyView(Instant safeUntil) {
         };
     }
 
-    /** For the operator. */
+    /** Returns the operator's notice of how long the view is safe to use. */
     public String notice() {
         return "this read-only view is safe until " + safeUntil + " (its oldest backup plus tier.garbage-grace);"
                 + " after that, objects that the owner has deleted or recalled may be gone from the target";

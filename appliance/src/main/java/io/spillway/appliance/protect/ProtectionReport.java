@@ -116,7 +116,7 @@ public final class ProtectionReport {
 
     private ProtectionAnswer answer(ContainerEntry bucket, boolean deleted, Map<String, String> alarms) {
         try {
-            // Taken first, so that a write during the look is after it.
+            // Read the clock first, so that a concurrent write falls after this time.
             Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
             History.State state = history.state(bucket.ref());
             History.Totals totals = history.totals(bucket.ref());

@@ -21,7 +21,7 @@ import jakarta.inject.Singleton;
 public final class ProtectionSurvey {
     private static final int REUSE_FACTOR = 20;
     private static final Duration MAX_REUSE = Duration.ofMinutes(1);
-    /** After this a caller gets the previous survey. */
+    /** After this timeout, a caller gets the previous survey. */
     private static final Duration WAIT = Duration.ofSeconds(1);
     /** The status is for one screen. */
     private static final int MAX_IN_STATUS = 10;
@@ -51,7 +51,7 @@ public final class ProtectionSurvey {
         this.clock = clock;
     }
 
-    /** Empty while the first survey takes long, and if the buckets cannot be listed. */
+    /** Returns the latest survey, or empty if the first one is still running or the buckets cannot be listed. */
     public Optional<Result> latest() {
         try {
             if (report.isEmpty()) {

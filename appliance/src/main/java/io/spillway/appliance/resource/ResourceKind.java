@@ -18,7 +18,7 @@ interface ResourceKind {
         KEPT,
         /** Removed by the value {@code none}, or by pruning. */
         OPTIONAL,
-        /** As {@link #OPTIONAL}, and never shown. */
+        /** The setting is optional, and its value is never shown. */
         SECRET
     }
 

@@ -34,7 +34,7 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
     static final String SMALL_OBJECTS = "lifecycle-minimum-size";
     static final String INVENTORY = "inventory-";
     private static final String POLICY = "policy";
-    /** Each after those that it usually needs. */
+    /** The settings in dependency order. */
     static final List<String> NAMES = List.of(VERSIONING, OBJECT_LOCK, "encryption", "public-access-block",
             "ownership-controls", "acl", POLICY, "cors", "website", "logging", "request-payment", "tagging",
             "notification", LIFECYCLE);

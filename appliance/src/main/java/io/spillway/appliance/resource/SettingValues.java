@@ -57,7 +57,7 @@ final class SettingValues {
         return settings;
     }
 
-    /** In the largest unit that keeps it exact. */
+    /** Formats a size in the largest unit that keeps it exact. */
     static String size(long bytes) {
         for (String unit : List.of("TiB", "TB", "GiB", "GB", "MiB", "MB", "KiB", "KB")) {
             long one = DataSize.parse("1" + unit).bytes();

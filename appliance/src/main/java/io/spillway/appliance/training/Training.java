@@ -28,7 +28,7 @@ public final class Training {
     private static final String NO_CACHE = "there is no AOT cache, and starts take longer: ";
     /** How long a cluster is loaded. Packages and benchmarks set it; other builds skip that part. */
     private static final Duration CLUSTER_LOAD = Duration.ofSeconds(Long.getLong("spillway.training.seconds", 0));
-    /** Many times what it takes, and less than the build waits. */
+    /** This is far above the usual training time, and below the build's timeout. */
     private static final Duration LONGEST = Duration.ofMinutes(10).plus(CLUSTER_LOAD);
 
     private Training() {}
@@ -50,7 +50,7 @@ public final class Training {
         System.exit(0);
     }
 
-    /** Ends without a cache: one of half a training can crash each start from it. */
+    /** Exits without writing a cache, because a partial cache can crash every later start. */
     private static void giveUp(String reason) {
         System.err.println(NO_CACHE + reason);
         try {

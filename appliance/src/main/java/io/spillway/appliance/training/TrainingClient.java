@@ -23,7 +23,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 /** Puts, lists, reads and deletes objects of several sizes, and looks at the pages. */
 final class TrainingClient {
     private static final int[] SIZES = {0, 4 << 10, 300 << 10, 3 << 20};
-    /** Enough for what every request does to count as often used. */
+    /** This many rounds make the JVM treat the request path as hot. */
     private static final int ROUNDS = 25;
 
     private TrainingClient() {}
@@ -51,7 +51,7 @@ final class TrainingClient {
         }
     }
 
-    /** Logs in and opens each page, as somebody does who begins the day. */
+    /** Logs in to the dashboard and opens each page. */
     static void look(URI login, String bucket) throws IOException {
         try (HttpClient browser = HttpClient.newBuilder().cookieHandler(new CookieManager())
                 .followRedirects(HttpClient.Redirect.NORMAL).build()) {

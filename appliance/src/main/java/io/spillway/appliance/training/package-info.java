@@ -1,6 +1,6 @@
 /**
- * What the build lets the JVM watch once, so that every later start finds its classes loaded, linked and profiled: the
- * appliance and its commands, at work in one process.
+ * The training workload that the build runs to create the AOT caches, so that later starts find classes loaded, linked
+ * and profiled.
  */
 @NullMarked
 package io.spillway.appliance.training;

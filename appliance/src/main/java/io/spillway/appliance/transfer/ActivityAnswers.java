@@ -12,7 +12,7 @@ import io.spillway.line.meter.TransferId;
 
 /** The meters of transfers as the API shows them. */
 public final class ActivityAnswers {
-    /** What these have left is an estimate, of which some can remain when they are done. */
+    /** The remaining bytes of these kinds are estimates, and may be nonzero after they finish. */
     private static final Set<TransferId.Kind> ESTIMATED = Set.of(TransferId.Kind.BACKUP, TransferId.Kind.RESTORE,
             TransferId.Kind.SITE);
 

@@ -156,7 +156,7 @@ public final class TransferRequests {
                 Map.of(), rate);
     }
 
-    /** In bytes a second; 0 for no limit. */
+    /** Validates a rate limit and returns it in bytes per second; 0 means unlimited. */
     public static long rate(@Nullable Long rate) throws Refused {
         if (rate != null && rate != 0 && rate < MIN_RATE) {
             throw new Refused(

@@ -7,7 +7,7 @@ import io.spillway.tier.pace.ClientsFirst;
 /** Tells the tiering engine how long clients' requests take, so that moves take only what the clients leave. */
 public record ClientLatency(ClientsFirst moves) implements RequestObserver {
 
-    /** From this size on, a request's time is mostly that of its bytes, and is counted for each such amount. */
+    /** Above this size, transfer time dominates, so latency is normalized to this many bytes. */
     private static final long TRANSFER = 1 << 20;
 
     @Override

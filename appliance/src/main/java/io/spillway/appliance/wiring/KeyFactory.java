@@ -152,11 +152,11 @@ final class KeyFactory {
             @Override
             public void awaitWrites() throws IOException {
                 try {
-                    // A node that led until a moment ago tries that long to write what it has sealed.
+                    // A recently deposed leader keeps trying to write its sealed secrets for this long.
                     Thread.sleep(Directory.PATIENCE.plusSeconds(1));
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
-                    throw new InterruptedIOException("the appliance stops");
+                    throw new InterruptedIOException("the appliance is shutting down");
                 }
             }
         };

@@ -42,7 +42,7 @@ final class Listeners {
             return new StartException("%s %s is taken by another process; stop that one, or choose another address"
                     .formatted(key, address), failure);
         }
-        return new StartException("%s %s cannot be listened at (%s); choose another address".formatted(key, address,
+        return new StartException("%s %s cannot be bound (%s); choose another address".formatted(key, address,
                 reason), failure);
     }
 

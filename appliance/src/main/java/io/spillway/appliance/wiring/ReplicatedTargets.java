@@ -21,7 +21,7 @@ import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.evidence.LostVersions;
 import io.spillway.tiering.target.TargetRequest;
 
-/** What the other site of a pair has to do with the targets here. */
+/** Gives site replication access to this site's targets and their encryption keys. */
 public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, AccountKeys accountKeys,
         RemoteChunks chunks,
         TieringEngine engine) implements LocalTargets {

@@ -252,19 +252,19 @@ class PagesTest {
             receiver.stop(0);
         }
         assertThat(operator.post("/settings/webhooks/indexer/test", "").body())
-                .contains("Not done.", "webhook indexer does not take events");
+                .contains("Not done.", "webhook indexer does not accept events");
         assertThat(operator.post("/settings/webhooks/indexer/remove", "").statusCode()).isEqualTo(204);
-        assertThat(operator.get("/settings/webhooks")).contains("There is none yet.");
+        assertThat(operator.get("/settings/webhooks")).contains("No webhooks yet.");
     }
 
     @Test
     void usageIsCountedAnewAndLimitsAreSet() throws Exception {
         Visitor operator = new Visitor(OWNER.reveal());
 
-        assertThat(operator.post("/usage/recount", "").body()).contains("All figures are right.");
+        assertThat(operator.post("/usage/recount", "").body()).contains("All totals are correct.");
         assertThat(operator.post("/usage/bucket", "bucket=raw-1&bytes=much").body()).contains("Not done.", "much");
         assertThat(operator.post("/usage/bucket", "bucket=raw-1&bytes=&objects=").body())
-                .contains("Fill in the limit");
+                .contains("Enter at least one limit");
         assertThat(operator.post("/usage/bucket", "bucket=raw-1&bytes=5 GiB&objects=1000").statusCode())
                 .isEqualTo(204);
         assertThat(operator.post("/usage/account", "account=default&bytes=7 TiB").statusCode()).isEqualTo(204);

@@ -171,7 +171,7 @@ class PolicyRecipesTest {
                 .startOneOffRun(Map.of("dryRun", false, "text", text(RETAIN.formatted("compliance", 2)).get("text")))))
                 .hasMessageContaining("locks objects");
         assertThatThrownBy(() -> plan(RETAIN.formatted("compliance", 100)))
-                .hasMessageContaining("store.longest-retention");
+                .hasMessageContaining("store.max-retention");
         try (AdminClient author = AdminClient.at(server.address(), keys.create("anna", AdminKeys.Role.AUTHOR),
                 Optional.empty())) {
             assertThatThrownBy(() -> author.call(PolicyCalls.applyConfirmed(plan)))

@@ -445,7 +445,7 @@ class TierRoutesTest {
         refused(target("cold", "file"), "cannot be used as a target");
         refused(Map.of("name", "cold", "type", "s3", "settings", Map.of("bucket", "bucket", "class", "deep-archive"),
                 "credentials", Map.of("aws_access_key_id", "a", "aws_secret_access_key", "b")),
-                "S3 writes its classes so");
+                "S3 spells its storage classes as follows");
         assertThat(targets()).isEmpty();
     }
 

@@ -122,7 +122,7 @@ class BillCommandsTest {
 
     @Test
     void theBillForPeople() {
-        CommandRun run = simulate("--staying", "20", "--speed", "1MB");
+        CommandRun run = simulate("--local-cost", "20", "--speed", "1MB");
 
         assertThat(run.out().replaceAll("\n +", " ")).contains("Of 5,001 objects", "old",
                 "tier to cold (aws:us-east-1:STANDARD_IA)",
@@ -163,7 +163,7 @@ class BillCommandsTest {
                 "object.size > 100000 && object.age > days(30)"));
 
         CommandRun run = CommandRun.of("policy", "diff", policy, next, "--inventory", inventory, "--target",
-                "cold=aws:us-east-1:STANDARD_IA", "--staying", "aws:us-east-1:STANDARD");
+                "cold=aws:us-east-1:STANDARD_IA", "--local-cost", "aws:us-east-1:STANDARD");
 
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(run.out()).contains("old (cold)", "-5,000", "-0.05", "(gone)");
@@ -309,7 +309,7 @@ class BillCommandsTest {
         assertThat(json.code()).isEqualTo(4);
         assertThat(bill.total().complete()).isFalse();
         assertThat(bill.unread())
-                .isEqualTo(new BillAnswer.Unread(1, List.of("objects.csv, line 5003: \"x\" is no size in bytes")));
+                .isEqualTo(new BillAnswer.Unread(1, List.of("objects.csv, line 5003: \"x\" is not a size in bytes")));
         assertThat(simulate("--html").out()).contains("1 row of the inventory could not be read", "line 5003");
     }
 

@@ -107,8 +107,8 @@ class ClientCommandTest {
                 .contains("--buckets \"archive,raw-*\" is not a bucket pattern", "give --buckets several times");
         assertThat(refusal("site", "replicate", "--buckets", "")).contains("--buckets \"\" is not a bucket pattern");
         assertThat(refusal("site", "replicate", "--buckets", "*", "--strict", "a b")).contains("--strict \"a b\"");
-        assertThat(refusal("site", "replicate")).contains("say which buckets");
-        assertThat(refusal("site", "replicate", "--end", "raw", "--buckets", "*")).contains("changes nothing else");
+        assertThat(refusal("site", "replicate")).contains("specify the buckets");
+        assertThat(refusal("site", "replicate", "--end", "raw", "--buckets", "*")).contains("cannot be combined with");
     }
 
     private static String refusal(String... words) {
@@ -158,7 +158,7 @@ class ClientCommandTest {
         assertThat(run.err()).isEmpty();
         assertThat(run.code()).isZero();
         assertThat(run.out()).contains("kept/it's gone.jpg\n", " by test; a delete marker hides it",
-                "can come back   as long as version ",
+                "restorable      as long as version ",
                 " s3api delete-object \\\n    --bucket kept --key 'it'\\''s gone.jpg' \\\n    --version-id " + marker
                         + "\n");
         assertThat(run.out()).containsPattern("  aws --endpoint-url http://[^ ]+ s3api");
@@ -195,7 +195,7 @@ class ClientCommandTest {
         CommandRun run = CommandRun.of("master-key", "renew", "--data", data);
 
         assertThat(run.err()).isEmpty();
-        assertThat(run.out()).startsWith("the master key is renewed\n");
+        assertThat(run.out()).startsWith("the master key is rotated\n");
         assertThat(Files.readAllBytes(file)).hasSize(former.length).isNotEqualTo(former);
     }
 
@@ -304,7 +304,7 @@ class ClientCommandTest {
         assertThat(CommandRun.of("policy", "pause", "films", "--account", "default", "--data", data).err())
                 .contains("--account goes with the name s3-lifecycle only");
         assertThat(CommandRun.of("policy", "remove", "films", "--yes", "--data", data).out())
-                .contains("it LOSES 1 bucket: films", "policy films has ended");
+                .contains("it LOSES 1 bucket: films", "policy films is deleted");
         assertThat(CommandRun.of("recall", "films", "--prefix", "", "--wait", "--data", data).out())
                 .contains("1 object, ", "comes from target films-cold", "done");
     }
@@ -330,9 +330,9 @@ class ClientCommandTest {
         CommandRun run = CommandRun.of("policy", "run", "torn", "--at", "+31d", "--wait", "--data", data);
 
         assertThat(run.code()).as(run.out() + run.err()).isEqualTo(4);
-        assertThat(run.out()).contains("1 moves of this run were given up", "1 abandoned");
+        assertThat(run.out()).contains("1 moves of this run were abandoned", "1 abandoned");
         assertThat(CommandRun.of("status", "--data", data).out()).contains("ALARM  object a.mov",
-                "1 move to torn-cold was given up today");
+                "1 move to torn-cold was abandoned today");
     }
 
     @Test
@@ -406,16 +406,16 @@ class ClientCommandTest {
                 aws_access_key_id = %s
                 aws_secret_access_key = %s
                 """.formatted(id, secret));
-        assertThat(listed.out()).contains("research  " + id + "  works  read and write\n").doesNotContain(secret);
+        assertThat(listed.out()).contains("research  " + id + "  active  read and write\n").doesNotContain(secret);
         assertThat(CommandRun.of("key", "list", "--data", data, "--json").out())
                 .contains("{\"account\":\"research\",\"accessKeyId\":\"" + id + "\",\"rights\":\"read and write\"");
 
         assertThat(CommandRun.of("key", "disable", id, "--data", data).out())
-                .contains(id + " of account research: off since");
-        assertThat(CommandRun.of("key", "enable", id, "--data", data).out()).endsWith("research: works\n");
+                .contains(id + " of account research: inactive since");
+        assertThat(CommandRun.of("key", "enable", id, "--data", data).out()).endsWith("research: active\n");
         assertThat(CommandRun.of("key", "rotate", id, "--overlap", "1h", "--data", data).out()).contains("[research]")
                 .doesNotContain(id);
-        assertThat(CommandRun.of("key", "list", "--data", data).out()).contains(id + "  works until 20");
+        assertThat(CommandRun.of("key", "list", "--data", data).out()).contains(id + "  active until 20");
         assertThat(CommandRun.of("key", "delete", id, "--data", data).out()).endsWith("research is deleted\n");
         assertThat(CommandRun.of("key", "delete", id, "--data", data).err()).contains("there is no access key " + id);
     }
@@ -427,7 +427,7 @@ class ClientCommandTest {
                 CommandRun.of("account", "quota", "default", "--bytes", "5TiB", "--buckets", "7", "--data", data).out())
                 .contains("/ 7", "/ 5 TiB");
         assertThat(CommandRun.of("account", "list", "--data", data).out()).contains("default", "/ 5 TiB");
-        assertThat(CommandRun.of("account", "quota", "default", "--data", data).err()).contains("say which limit");
+        assertThat(CommandRun.of("account", "quota", "default", "--data", data).err()).contains("specify a limit");
         assertThat(CommandRun.of("bucket", "quota", bucket, "--bytes", "1GiB", "--data", data).out())
                 .contains("/ 1 GiB");
         assertThat(CommandRun.of("bucket", "quota", bucket, "--objects", "9", "--data", data).out())
@@ -443,7 +443,7 @@ class ClientCommandTest {
         assertThat(CommandRun.of("account", "remove", "passing", "--data", data).err())
                 .contains("its access keys stop working", "Add --yes");
         assertThat(CommandRun.of("account", "remove", "passing", "--yes", "--data", data).out())
-                .isEqualTo("account passing is removed, and its access keys: 1\n");
+                .isEqualTo("removed account passing; access keys deleted: 1\n");
         assertThat(CommandRun.of("account", "remove", "passing", "--yes", "--data", data).err())
                 .contains("account passing was not removed: there is no account of this name");
     }

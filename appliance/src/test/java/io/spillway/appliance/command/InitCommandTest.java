@@ -64,7 +64,7 @@ class InitCommandTest {
         CommandRun refused = CommandRun.of("init", "--data", data, "--set", "volumes=" + blocked);
 
         assertThat(refused.code()).isEqualTo(1);
-        assertThat(refused.err()).startsWith("spillway: no volume can be made at " + blocked).hasLineCount(1);
+        assertThat(refused.err()).startsWith("spillway: cannot create a volume at " + blocked).hasLineCount(1);
         assertThat(data.resolve("identity")).doesNotExist();
         assertThat(CommandRun.of("init", "--data", data).code()).isZero();
     }

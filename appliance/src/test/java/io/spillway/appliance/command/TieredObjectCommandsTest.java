@@ -101,7 +101,7 @@ class TieredObjectCommandsTest {
 
         audit("proven");
         assertThat(spillway("explain", "proven/a")).contains("last verified a full read, ",
-                "last listed there with its length, ");
+                "last listed present with the correct size, ");
         assertThat(spillway("explain", "proven/b", "--json")).contains("\"proof\":{\"grade\":\"whole\",\"at\":",
                 "\"listed\":\"");
 
@@ -154,7 +154,7 @@ class TieredObjectCommandsTest {
         spillway("target", "pace", "planned", "--bandwidth", "1MiB/s");
         assertThat(spillway("recall", "planned", "--prefix=", "--plan"))
                 .contains("by the target's limit of 1MiB/s, and an assumed 100 objects a second");
-        assertThat(spillway("recall", "planned", "--prefix=none", "--plan")).contains("nothing of this");
+        assertThat(spillway("recall", "planned", "--prefix=none", "--plan")).contains("no selected object");
         assertThat(spillway("recalls", "list")).doesNotContain("planned");
 
         assertThat(CommandRun.of("recall", "planned/a", "--plan", "--data", folder).err().replaceAll("\\s+", " "))
@@ -183,11 +183,11 @@ class TieredObjectCommandsTest {
         assertThat(spillway("target", "evacuate", "leaving")).doesNotContain("waits");
 
         assertThat(spillway("target", "evacuate", "leaving", "--to", "next", "--yes"))
-                .contains("it waits: the budget of target next is used up until ");
+                .contains("waiting: the budget of target next is used up until ");
 
         Files.move(folder.resolve("leaving"), folder.resolve("unmounted"));
         tier.routes().engine().lookAtTargets();
-        assertThat(spillway("target", "evacuate", "leaving")).contains("it waits: target leaving: paused: ");
+        assertThat(spillway("target", "evacuate", "leaving")).contains("waiting: target leaving: paused: ");
         assertThat(spillway("target", "evacuate", "leaving", "--json")).contains("\"waits\":[\"target leaving");
         assertThat(spillway("target", "evacuate", "leaving", "--pause")).doesNotContain("waits");
     }

@@ -79,18 +79,18 @@ class ConfigurationTest {
                 store:
                   inline-max: 4KiB
                   idle-uploads: 30d
-                  kept-changes: 5000
+                  max-change-backlog: 5000
                   open-buckets: 1000
-                  longest-retention: 365d
+                  max-retention: 365d
                   verify-every: 60d
                 tier:
                   release-grace: 2h
                   garbage-grace: 14d
-                  longest-upload: 2d
+                  max-upload-time: 2d
                   erase-within: 60d
                   parallel-moves: 8
                   cache-size: 1MiB
-                  beside-clients: 1GiB
+                  busy-rate-limit: 1GiB
                   interval: 10s
                   backup-interval: 12h
                   audit-every: 7d
@@ -134,11 +134,11 @@ class ConfigurationTest {
                 .set("score.volume.read=100").set("score.node.write=100 - cpu").set("score.node.read=100 - behind")
                 .set("storage-policies.two-copies=copies(2)")
                 .set("storage-policy.default=two-copies").set("metachunk.size=1MiB").set("store.inline-max=4KiB")
-                .set("store.idle-uploads=30d").set("store.kept-changes=5000").set("store.open-buckets=1000")
-                .set("store.longest-retention=365d")
-                .set("tier.release-grace=2h").set("tier.garbage-grace=14d").set("tier.longest-upload=2d")
+                .set("store.idle-uploads=30d").set("store.max-change-backlog=5000").set("store.open-buckets=1000")
+                .set("store.max-retention=365d")
+                .set("tier.release-grace=2h").set("tier.garbage-grace=14d").set("tier.max-upload-time=2d")
                 .set("tier.erase-within=60d")
-                .set("tier.parallel-moves=8").set("tier.cache-size=1MiB").set("tier.beside-clients=1GiB")
+                .set("tier.parallel-moves=8").set("tier.cache-size=1MiB").set("tier.busy-rate-limit=1GiB")
                 .set("tier.interval=10s")
                 .set("tier.backup-interval=12h")
                 .set("tier.audit-every=7d").set("tier.audit-requests=500").set("tier.audit-bytes=1GiB")
@@ -242,7 +242,7 @@ class ConfigurationTest {
             metachunk.size=64 MeB               | write a size with its unit
             store.inline-max=64KiB              | store.inline-max is 64 KiB; choose at most 16 KiB, or 0B for none
             store.idle-uploads=23h              | store.idle-uploads is 23 hours; choose at least 1d
-            store.longest-retention=5h          | store.longest-retention is 5 hours; choose at least 1d
+            store.max-retention=5h          | store.max-retention is 5 hours; choose at least 1d
             tier.release-grace=1 hour           | write a duration with its units
             tier.release-grace=                 | write a duration with its units
             storage-policies.x=copies(0)        | copies(0) is not legal: use copies(1)
@@ -258,8 +258,8 @@ class ConfigurationTest {
             tier.releasegrace=1h                | there is no key tier.releasegrace, did you mean tier.release-grace?
             tier.erase-within=1d                | tier.erase-within is 24 hours; choose at least 552, which is a week and twice the sum of tier.garbage-grace and tier.backup-interval, or shorten these
             tier.parallel-moves=0               | tier.parallel-moves is "0"; write a number from 1 to 256
-            tier.longest-upload=0s              | tier.longest-upload is zero
-            tier.beside-clients=1KiB            | tier.beside-clients is 1 KiB, so that a pack would wait for long; write 1 MiB or more, or 0B
+            tier.max-upload-time=0s              | tier.max-upload-time is zero
+            tier.busy-rate-limit=1KiB            | tier.busy-rate-limit is 1 KiB, so that a pack would wait for long; write 1 MiB or more, or 0B
             region                              | --set region: write --set KEY=VALUE
             """)
     void aWrongValueIsRefusedWithTheKeyAndTheRemedy(String assignment, String message) {
@@ -342,5 +342,18 @@ class ConfigurationTest {
 
         assertThat(s3.limits(profile, heapMib << 20))
                 .isEqualTo(GatewayLimits.DEFAULT.withConcurrency(connections, requests));
+    }
+
+    @Test
+    void theKeysOfEarlierReleasesStillApply() throws Exception {
+        Path file = Files.writeString(folder.resolve("old.yaml"), """
+                tier: { beside-clients: 3MiB, longest-upload: 2d }
+                store: { longest-retention: 9d, kept-changes: 1000000000 }
+                """);
+
+        assertThat(new Configuration.Builder().file(file).build().settings())
+                .extracting(setting -> setting.key() + "=" + setting.value())
+                .contains("tier.busy-rate-limit=3MiB", "tier.max-upload-time=2d", "store.max-retention=9d",
+                        "store.max-change-backlog=1000000000", "tier.longest-upload=2d");
     }
 }

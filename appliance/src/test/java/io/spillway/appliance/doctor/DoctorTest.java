@@ -41,7 +41,7 @@ class DoctorTest {
         List<Finding> findings = examine(Clock.systemUTC());
 
         assertThat(findings).noneMatch(finding -> finding.grade() == Grade.FAILURE);
-        assertThat(findings).anyMatch(finding -> finding.what().contains("a time service keeps the clock right"));
+        assertThat(findings).anyMatch(finding -> finding.what().contains("a time service synchronizes the clock"));
         try (Stream<Path> left = Files.list(folder.resolve("data"))) {
             assertThat(left.map(Path::toString)).noneMatch(name -> name.contains("doctor"));
         }

@@ -187,7 +187,7 @@ class WebhooksTest {
     void anAddressInsideTheNetworkIsRefusedWithoutPermission() {
         Webhook inside = new Webhook("inner", Optional.empty(), receiver.url(), false, Optional.empty());
         assertThatThrownBy(() -> webhooks().put(inside)).isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("inside the network").hasMessageContaining("--inside");
+                .hasMessageContaining("inside the network").hasMessageContaining("--allow-private");
         assertThat(webhooks().list()).isEmpty();
         webhooks().put(new Webhook("unknown", Optional.empty(), URI.create("https://nobody.invalid/"), false,
                 Optional.empty()));
@@ -392,7 +392,7 @@ class WebhooksTest {
         assertThat(missed).singleElement().satisfies(event -> {
             assertThat(event.what()).isEqualTo("ObjectCreated:Put in/unknown.jpg");
             assertThat(event.reason()).matches(
-                    "it answered with status 404; tried [0-9]+ times in [1-9][0-9]* seconds?, while it took others");
+                    "it answered with status 404; tried [0-9]+ times in [1-9][0-9]* seconds?, while it accepted other events");
         });
         assertThat(receiver.keys()).hasSize(20);
     }

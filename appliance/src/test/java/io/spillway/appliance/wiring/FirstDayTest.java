@@ -243,7 +243,7 @@ class FirstDayTest {
         });
         chat.start();
         try {
-            run(0, "alert add chat --inside http://127.0.0.1:" + chat.getAddress().getPort());
+            run(0, "alert add chat --allow-private http://127.0.0.1:" + chat.getAddress().getPort());
             run(0, "alert test chat");
             run(0, "alert remove chat");
         } finally {

@@ -129,7 +129,7 @@ class FunctionTriggersTest {
         site.start(Clock.systemUTC());
         ContainerRef photos = site.node.engine().findContainer(new ContainerName("photos")).orElseThrow().ref();
         await(() -> site.node.engine().isFollowed(photos));
-        assertThat(site.function("f").deadLetters().list().getFirst().reason()).contains("store.kept-changes");
+        assertThat(site.function("f").deadLetters().list().getFirst().reason()).contains("store.max-change-backlog");
 
         site.triggers.close();
         site.functions.clear();

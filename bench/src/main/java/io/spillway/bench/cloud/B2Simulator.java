@@ -42,7 +42,7 @@ public final class B2Simulator implements AutoCloseable {
         BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
         String ready = output.readLine();
         if (ready == null) {
-            throw new IOException(SCRIPT + " did not start the simulator; what it said is above");
+            throw new IOException(SCRIPT + " did not start the simulator; see its output above");
         }
         Map<String, String> fields = new HashMap<>();
         FIELD.matcher(ready).results().forEach(field -> fields.put(field.group(1), field.group(2)));
@@ -59,12 +59,11 @@ public final class B2Simulator implements AutoCloseable {
         return Files.writeString(file, keys);
     }
 
-    /** Forgets what was counted. */
     public void begin() throws IOException {
         String _ = ask("DELETE", "");
     }
 
-    /** What it was asked since {@link #begin}. */
+    /** Returns the requests counted since {@link #begin}. */
     public CallCount calls() throws IOException {
         CallCount count = new CallCount();
         Map<String, Long> backups = calls("/backups");

@@ -3,7 +3,7 @@ package io.spillway.bench.cloud;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What a target was asked for, with what is about backups of metadata apart. */
+/** Counts a target's requests, with those for metadata backups kept separate. */
 public final class CallCount {
     private final Map<String, Long> uploads = new TreeMap<>();
     private final Map<String, Long> questions = new TreeMap<>();
@@ -32,12 +32,12 @@ public final class CallCount {
         return sum(uploads);
     }
 
-    /** All others. */
+    /** Returns the number of requests that are neither uploads nor for backups. */
     public long questions() {
         return sum(questions);
     }
 
-    /** Both kinds, about backups. */
+    /** Returns the number of requests for backups. */
     public long forBackups() {
         return sum(forBackups);
     }
@@ -46,7 +46,6 @@ public final class CallCount {
         return calls.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** By operation, for whoever wants to know which. */
     @Override
     public String toString() {
         return "uploads " + uploads + ", questions " + questions + ", for backups " + forBackups;

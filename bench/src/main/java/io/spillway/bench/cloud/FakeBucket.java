@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import io.spillway.cloud.api.StretchedCrc32c;
 
 /**
- * What the fake of S3 knows of its one bucket, which has no versions: all that S3 tells of an object, and its first bytes. So much is
- * enough for whoever moves objects here, proves them, and goes on reading markers and heads of backups.
+ * The fake S3 server's unversioned bucket. It keeps each object's metadata and first bytes, which suffices for
+ * verifying moves and reading markers and backup headers.
  */
 final class FakeBucket {
     private static final int KEPT = 64 << 10;
@@ -75,7 +75,7 @@ final class FakeBucket {
             case GetObject, HeadObject -> read(request);
             case DeleteObject -> delete(request);
             case ListObjectsV2 -> list(request);
-            // Whatever is not complete belongs to somebody who is still at it.
+            // Incomplete uploads are all still in progress, so none is listed.
             case ListMultipartUploads -> Answer.of(200,
                     "<ListMultipartUploadsResult><IsTruncated>false</IsTruncated></ListMultipartUploadsResult>");
             case HeadBucket -> Answer.of(200, "");

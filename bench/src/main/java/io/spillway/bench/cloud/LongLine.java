@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TCP relay on loopback that behaves like a long line. All its routes share the line. One thread moves all bytes
- * through direct buffers, because it competes for the cores with what is measured.
+ * A TCP relay on loopback that simulates one WAN link, shared by all routes. One thread moves all bytes through direct
+ * buffers, because it competes for CPU with the measured servers.
  */
 public final class LongLine implements AutoCloseable {
     private static final int BUFFER = 128 << 10;

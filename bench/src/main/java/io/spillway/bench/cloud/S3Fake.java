@@ -33,7 +33,6 @@ public final class S3Fake implements AutoCloseable {
         this.server = server;
     }
 
-    /** What came since {@link #begin}. */
     private static final class Seen {
         private final CallCount calls = new CallCount();
         private long first;
@@ -52,12 +51,11 @@ public final class S3Fake implements AutoCloseable {
         return URI.create("http://127.0.0.1:" + server.getLocalPort());
     }
 
-    /** Forgets what was counted. */
     public synchronized void begin() {
         seen = new Seen();
     }
 
-    /** Since {@link #begin}. */
+    /** Returns the requests counted since {@link #begin}. */
     public synchronized CallCount calls() {
         return seen.calls;
     }
@@ -67,7 +65,7 @@ public final class S3Fake implements AutoCloseable {
         return seen.bytes;
     }
 
-    /** From the first request since {@link #begin} until the last object was whole that is no backup. */
+    /** Returns the time from the first request since {@link #begin} to the last completed upload, excluding backups. */
     public synchronized Duration time() {
         return Duration.ofNanos(seen.lastObject - seen.first);
     }

@@ -111,10 +111,7 @@ record S3Request(String method, String key, Map<String, String> query, Map<Strin
         return query.containsKey("lifecycle") ? Operation.GetBucketLifecycleConfiguration : Operation.Unknown;
     }
 
-    /**
-     * Reads the body to its end, also one in the chunks of a signed stream. Answers nothing if a checksum or length that came with
-     * it is another one. Signatures are not verified.
-     */
+    /** Reads a plain or chunked body. Returns empty on a checksum or length mismatch. Signatures are not verified. */
     Optional<Body> receive(int beginning) throws IOException {
         Map<String, String> said = new HashMap<>(headers);
         boolean isWanted = headers.containsKey(CRC32C) || headers.getOrDefault("x-amz-trailer", "").equals(CRC32C);
@@ -141,7 +138,6 @@ record S3Request(String method, String key, Map<String, String> query, Map<Strin
         return Long.parseLong(line(in).split(";", 2)[0], 16);
     }
 
-    /** Takes a body in, piece by piece. */
     private static final class Taking {
         private final InputStream in;
         private final Checksum sum;

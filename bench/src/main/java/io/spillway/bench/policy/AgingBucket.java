@@ -68,7 +68,7 @@ record AgingBucket(long objects, int hours, Instant now) {
         }
     }
 
-    /** How many come of age in each of the hours. */
+    /** Returns the number of objects that become due each hour. */
     long due() {
         return objects / SHARE;
     }

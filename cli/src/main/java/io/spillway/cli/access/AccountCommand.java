@@ -50,7 +50,7 @@ public final class AccountCommand extends ConsoleCommand {
         }
         if (limits.isEmpty()) {
             throw new ParameterException(spec.commandLine(),
-                    "say which limit: --buckets, --objects, --bytes or --uploads");
+                    "specify a limit: --buckets, --objects, --bytes or --uploads");
         }
         return answer.show(appliance, AccountCalls.setQuota(account, limits), changed -> text(changed));
     }
@@ -62,9 +62,9 @@ public final class AccountCommand extends ConsoleCommand {
             throws Exception {
         try (AdminClient client = appliance.connect()) {
             confirmation.require("Account " + account
-                    + " will be removed, and its access keys stop working. An account with buckets stays as it is.");
+                    + " will be removed, and its access keys stop working. An account that has buckets is not removed.");
             answer.print(client, AccountCalls.remove(account),
-                    removed -> "account %s is removed, and its access keys: %d%n"
+                    removed -> "removed account %s; access keys deleted: %d%n"
                             .formatted(removed.account(), removed.keys()));
         }
         return ExitCode.DONE;
@@ -98,9 +98,9 @@ public final class AccountCommand extends ConsoleCommand {
                 ? key + ", here and in every target\n"
                 : key + " here\n" + shredded.left().stream().map(Paragraph::of).reduce("", String::concat)
                         + "a target loses its copy at its next backup, and a site when it reconnects\n")
-                + Paragraph.of("What it has on the disks here stays readable" + (shredded.plain().isEmpty()
+                + Paragraph.of("Its data on the local disks stays readable" + (shredded.plain().isEmpty()
                         ? ""
-                        : ", and so does what it has in targets without encryption: "
+                        : ", and so does its data in targets without encryption: "
                                 + String.join(", ", shredded.plain()))
                         + ". Delete those objects to be rid of them."
                         + " Objects that used the built-in key store (SSE-S3, SSE-KMS) are unreadable everywhere.");

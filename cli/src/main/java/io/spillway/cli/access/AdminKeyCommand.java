@@ -55,7 +55,7 @@ public final class AdminKeyCommand extends ConsoleCommand {
 
     private static String text(AdminKeyAnswer[] keys) {
         if (keys.length == 0) {
-            return "no administration keys yet; make one with: spillway key admin create\n";
+            return "no admin keys yet; create one with: spillway key admin create\n";
         }
         TextTable table = new TextTable("NAME", "ROLE", "CREATED");
         for (AdminKeyAnswer key : keys) {

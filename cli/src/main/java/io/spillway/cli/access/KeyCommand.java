@@ -155,7 +155,7 @@ public final class KeyCommand extends ConsoleCommand {
         return text + trace.notTraced() + "\n";
     }
 
-    /** In the form of AWS's credentials file, so that it can be appended to one. */
+    /** Formats the key as a section of an AWS credentials file, so that it can be appended to one. */
     private static String text(NewKeyAnswer key) {
         return """
                 [%s]
@@ -174,8 +174,8 @@ public final class KeyCommand extends ConsoleCommand {
 
     private static String state(KeyAnswer key) {
         String ends = key.ends();
-        // To the minute, in UTC.
+        // The time is shown in UTC, truncated to the minute.
         String when = ends == null ? "" : ends.substring(0, 16).replace('T', ' ');
-        return ends == null ? "works" : key.works() ? "works until " + when : "off since " + when;
+        return ends == null ? "active" : key.works() ? "active until " + when : "inactive since " + when;
     }
 }

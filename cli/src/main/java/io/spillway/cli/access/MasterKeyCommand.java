@@ -24,11 +24,11 @@ public final class MasterKeyCommand extends ConsoleCommand {
         try (AdminClient client = appliance.connect()) {
             String answered = client.json(AccessCalls.rotateMasterKey());
             MasterKeyAnswer renewed = AdminClient.read(answered, MasterKeyAnswer.class);
-            answer.print(answered, () -> "the master key is renewed\n"
+            answer.print(answered, () -> "the master key is rotated\n"
                     + (renewed.vaultKey() == null ? "" : "The Vault key " + renewed.vaultKey() + " wraps it.\n")
                     + Paragraph.of(
                             "If you keep a copy of it, copy " + renewed.file()
-                                    + " again. Backups that were made before still need the former copy; new ones have begun.")
+                                    + " again. Earlier backups still need the old key; new backups have started.")
                     + renewed.left().stream().map(Paragraph::of).reduce("", String::concat));
             return renewed.left().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
         }

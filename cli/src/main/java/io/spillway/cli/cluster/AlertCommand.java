@@ -31,7 +31,7 @@ public final class AlertCommand extends ConsoleCommand {
             @Option(names = "--to", paramLabel = "ADDRESSES", defaultValue = "", description = "The recipients, separated by commas.") String to,
             @Option(names = "--user", paramLabel = "NAME", defaultValue = "", description = "The SMTP login.") String user,
             @Option(names = "--password-file", paramLabel = "FILE", description = "A file with the SMTP password, which is stored encrypted.") @Nullable Path password,
-            @Option(names = "--inside", description = "Allow a private or loopback address.") boolean inside,
+            @Option(names = "--allow-private", description = "Allow a private or loopback address.") boolean inside,
             @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {
             client.execute(AlertCalls.add(Map.of("name", name, "url", url, "from", from, "to", to, "user", user,

@@ -68,10 +68,9 @@ public final class ClusterCommand extends ConsoleCommand {
                                                         .formatted()
                                         : more == 0
                                                 ? "If one more node fails, reads and writes stop until it is back."
-                                                : "Too many nodes are down for a quorum, so nothing can be read or written. Start them."
-                                                        + " If they are lost for good, see \"spillway cluster recover\"."),
+                                                : "Too many nodes are down for a quorum, so nothing can be read or written. Start them. If they are permanently lost, see \"spillway cluster recover\"."),
                 (cluster.repairPaused()
-                        ? "Repair is paused: copies are neither counted nor made until \"spillway job resume repair\"."
+                        ? "Repair is paused: replicas are neither counted nor rebuilt until \"spillway job resume repair\"."
                         : text(cluster.repair()))
                         + (away == 0
                                 ? ""
@@ -83,16 +82,16 @@ public final class ClusterCommand extends ConsoleCommand {
         if (repair == null) {
             return "Replicas are not counted yet. Repair runs once there are several volumes.";
         }
-        return "Copies at " + repair.time() + ", on one node only: "
+        return "Replicas at " + repair.time() + ", on one node only: "
                 + (repair.single() == 0
                         ? "nothing"
                         : repair.single() + " parts of objects with " + new DataSize(repair.singleBytes()))
                 + (repair.waiting() == 0
                         ? ""
-                        : "; copies still to be made, as nodes and free space allow: " + repair.waiting())
+                        : "; replicas to rebuild, as nodes and free space allow: " + repair.waiting())
                 + (repair.lost() == 0 ? "" : "; lost: " + repair.lost() + ", which \"spillway object lost\" names")
                 + "."
-                + (repair.running() && repair.waiting() > 0 ? " Missing copies are being made." : "")
+                + (repair.running() && repair.waiting() > 0 ? " Missing replicas are being rebuilt." : "")
                 + (repair.unread() == 0
                         ? ""
                         : " Buckets that could not be read, and are not counted: " + repair.unread()
@@ -137,7 +136,7 @@ public final class ClusterCommand extends ConsoleCommand {
         }
     }
 
-    @Command(name = "rebalance", description = "Moves buckets out of the root group, and levels the other groups by their objects.", footer = {
+    @Command(name = "rebalance", description = "Moves buckets out of the root group, and balances the other groups by object count.", footer = {
             "%nExample:", "  spillway cluster rebalance --wait"})
     int rebalance(@Mixin Waiting waiting, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
@@ -161,7 +160,7 @@ public final class ClusterCommand extends ConsoleCommand {
     }
 
     @Command(name = "recover-group", description = {
-            "Continues a metadata group after most of its nodes are lost for good.",
+            "Recovers a metadata group after most of its nodes are permanently lost.",
             "Remove the lost nodes first. Asks for confirmation. For the root group, use \"cluster recover\"."}, footer = {
                     "%nExample:", "  spillway cluster recover-group 3"})
     int recoverGroup(

@@ -8,7 +8,7 @@ import io.spillway.admin.GroupsAnswer.GroupReplica;
 import io.spillway.admin.GroupsAnswer.MetadataGroup;
 import io.spillway.cli.text.TextTable;
 
-/** Metadata groups and bucket moves, for people. */
+/** Formats metadata groups and bucket moves as text. */
 final class GroupText {
     private GroupText() {}
 

@@ -62,7 +62,7 @@ public final class LeftBehindCommand extends ConsoleCommand {
             LeftBehindAnswer first = client.call(SiteCalls.leftBehind(query));
             String none = first.unheard().isEmpty()
                     ? "nothing was left behind"
-                    : "it is not known yet what was left behind: since one site was lost, the two have not compared bucket "
+                    : "divergent writes are not known yet: since the failover, the sites have not compared bucket "
                             + first.unheard().getFirst();
             new ObjectList<>(LeftBehindCommand::text, Left::bytes, none, "left behind").print(out(), answer, query,
                     from -> {
@@ -86,7 +86,7 @@ public final class LeftBehindCommand extends ConsoleCommand {
         return given;
     }
 
-    /** Which objects are meant. */
+    /** The options that select divergent writes. */
     static final class Chosen {
         @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.")
         private String bucket = "";
@@ -108,7 +108,7 @@ public final class LeftBehindCommand extends ConsoleCommand {
 
         private Map<String, String> query() throws RefusedException {
             if ((key == null ? 0 : 1) + (prefix == null ? 0 : 1) + (all ? 1 : 0) + (settings ? 1 : 0) != 1) {
-                throw new RefusedException("say which objects: a KEY, --prefix or --all; or --settings");
+                throw new RefusedException("select the objects: a KEY, --prefix or --all; or --settings");
             }
             if (version != null && key == null) {
                 throw new RefusedException("--version-id needs the KEY too");
@@ -141,7 +141,7 @@ public final class LeftBehindCommand extends ConsoleCommand {
             @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> query = chosen.query();
         confirmation.require("No site has another copy of these " + (chosen.settings ? "settings" : "objects")
-                + ". They cannot be brought back.");
+                + ". They cannot be restored.");
         return decide(SiteCalls::dropLeftBehind, query, "dropped", appliance, answer);
     }
 

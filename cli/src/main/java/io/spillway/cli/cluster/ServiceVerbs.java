@@ -18,15 +18,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The verbs that nodes and volumes share. */
+/** The subcommands that the node and volume commands share. */
 @Command
 abstract class ServiceVerbs extends ConsoleCommand {
     static final String ID = "Its ID, or the beginning of it.";
 
-    /** The command's name, for hints. */
+    /** Returns the command's name, for use in suggested commands. */
     abstract String noun();
 
-    /** The IDs that this command must not act on: a node's ID in place of a volume's would empty a whole machine. */
+    /**
+     * Returns the IDs that this command must refuse: a node's ID in place of a volume's would drain a whole machine.
+     */
     abstract Stream<String> others(ServicesAnswer services);
 
     @Command(description = {"Keeps its score at 0 for maintenance, so that new data goes elsewhere.",
@@ -44,28 +46,27 @@ abstract class ServiceVerbs extends ConsoleCommand {
     int drain(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin ApplianceOptions appliance)
             throws Exception {
         return change(id, ClusterCalls.mark(id, "draining"), appliance,
-                id + " is being emptied. \"spillway volume list\" shows how much is left. To use it again: spillway "
+                id + " is draining. \"spillway volume list\" shows how much is left. To use it again: spillway "
                         + noun() + " unlock " + id);
     }
 
-    @Command(description = "Drains it for good. A node then leaves the cluster, and a volume can be removed.", footer = {
+    @Command(description = "Drains it permanently. A node then leaves the cluster, and a volume can be removed.", footer = {
             "%nExample:", "  spillway ${PARENT-COMMAND-NAME} decommission 0b1c7f0e"})
     int decommission(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin ApplianceOptions appliance)
             throws Exception {
         return change(id, ClusterCalls.mark(id, "decommissioned"), appliance, id
-                + " is being emptied. When \"spillway volume list\" shows no chunks there, a node leaves by itself. Take a volume"
-                + " out of \"volumes\" in the configuration then, and restart its node.");
+                + " is draining. When \"spillway volume list\" shows no chunks there, a node leaves automatically. For a volume, then remove it from \"volumes\" in the configuration and restart its node.");
     }
 
     @Command(description = "Returns it to service after lock, drain, decommission or abandon.", footer = {"%nExample:",
             "  spillway ${PARENT-COMMAND-NAME} unlock 0b1c7f0e"})
     int unlock(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin ApplianceOptions appliance)
             throws Exception {
-        return change(id, ClusterCalls.unmark(id), appliance, id + " is used as before");
+        return change(id, ClusterCalls.unmark(id), appliance, id + " is back in service");
     }
 
     int declareLost(String id, Confirmation confirmation, ApplianceOptions appliance) throws Exception {
-        confirmation.require("Copies on volume " + id + " are given up. What has no copy elsewhere is lost.");
+        confirmation.require("Replicas on volume " + id + " will be abandoned. Data with no replica elsewhere is lost.");
         return change(id, ClusterCalls.mark(id, "lost"), appliance, "volume " + id
                 + " is declared lost, and its replicas are being rebuilt; see: spillway job show repair");
     }

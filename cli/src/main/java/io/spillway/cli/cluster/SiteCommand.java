@@ -39,7 +39,6 @@ import picocli.CommandLine.Parameters;
                 "  spillway site add cloud --endpoint https://b.example.com:9320 --invitation ABCDE-...",
                 "  spillway site replicate --buckets 'raw-*'", "  spillway site status"})
 public final class SiteCommand extends ConsoleCommand {
-    /** Names in a line. */
     private static final int SHOWN = 10;
     private static final String TAKES_TARGETS = " This site takes over the other's targets.\n";
 
@@ -54,7 +53,7 @@ public final class SiteCommand extends ConsoleCommand {
             URI here = address(client.call(ClusterCalls.status()).s3());
             boolean local = InetAddress.getByName(here.getHost()).isLoopbackAddress();
             answer.print(client, SiteCalls.invite(token == null ? Map.of() : Map.of("token", token)),
-                    invitation -> "at the other site, type this. \"second\" is what this site will be called there. "
+                    invitation -> "run this at the other site. \"second\" will be this site's name there. "
                             + (local
                                     ? "No other machine reaches this address: set s3.address first, unless both sites are on"
                                             + " this one"
@@ -66,7 +65,7 @@ public final class SiteCommand extends ConsoleCommand {
         return ExitCode.DONE;
     }
 
-    /** As another machine may call it: 0.0.0.0 is no machine's address. */
+    /** Returns the endpoint for other machines, replacing a wildcard address such as 0.0.0.0 with the host name. */
     private static URI address(String s3) throws UnknownHostException {
         URI here = URI.create(s3);
         return InetAddress.getByName(here.getHost()).isAnyLocalAddress()
@@ -104,7 +103,7 @@ public final class SiteCommand extends ConsoleCommand {
             @Parameters(paramLabel = "URL", description = "Its S3 endpoint. For a cluster, one per node, separated by commas.") String endpoint,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, SiteCalls.setEndpoint(endpoint),
-                site -> "site " + site.name() + " is called at " + site.endpoint() + "\n");
+                site -> "site " + site.name() + " now has the endpoint " + site.endpoint() + "\n");
     }
 
     @Command(name = "replicate", description = {
@@ -134,9 +133,8 @@ public final class SiteCommand extends ConsoleCommand {
             Optional.ofNullable(again).ifPresent(given -> buckets.put("again", given));
             if (buckets.isEmpty() == (ended == null)) {
                 throw new RefusedException(ended == null
-                        ? "say which buckets the other site gets, with --buckets, or gets no longer, with --end"
-                        : "--end takes buckets out and changes nothing else; give it without --buckets, --strict and"
-                                + " --again");
+                        ? "specify the buckets to replicate with --buckets, or to stop replicating with --end"
+                        : "--end cannot be combined with --buckets, --strict or --again");
             }
             if (ended != null) {
                 answer.print(client, SiteCalls.endReplication(ended),
@@ -161,7 +159,7 @@ public final class SiteCommand extends ConsoleCommand {
         return ExitCode.DONE;
     }
 
-    /** What a person should know before other patterns count; empty if no replication ends by them. */
+    /** Returns a warning about the buckets that the new patterns stop replicating, or an empty string. */
     public static String ending(AdminClient client, Map<String, List<String>> buckets) throws Exception {
         if (!buckets.containsKey("patterns")) {
             return "";
@@ -170,7 +168,7 @@ public final class SiteCommand extends ConsoleCommand {
                 .buckets();
         return ending.isEmpty()
                 ? ""
-                : "These buckets are replicated now, and no longer then: " + some(ending)
+                : "These buckets will no longer be replicated: " + some(ending)
                         + ". The other site keeps its copies as they are.";
     }
 
@@ -225,7 +223,7 @@ public final class SiteCommand extends ConsoleCommand {
                 confirmation.require((isBegun(now)
                         ? "This site is complete up to " + second(now.complete()) + "; later writes at site "
                                 + now.name() + " are missing here"
-                        : "This site has not got everything of site " + now.name() + " yet; the rest is missing here")
+                        : "This site has not received everything from site " + now.name() + " yet; the rest is missing here")
                         + (late == 0
                                 ? "."
                                 : ", and so are " + late
@@ -270,7 +268,7 @@ public final class SiteCommand extends ConsoleCommand {
 
     private static String incomplete(SiteAnswer site) {
         List<String> names = site.buckets().stream().filter(bucket -> !bucket.whole()).map(BucketAnswer::name).toList();
-        // Where clients write, it is the other site that has not got them whole.
+        // On the primary, an incomplete bucket is incomplete only at the other site.
         return names.isEmpty() || !"FOLLOWS".equals(site.role())
                 ? ""
                 : " These buckets were not fully replicated, and are read-only until the other site is back: "
@@ -292,13 +290,13 @@ public final class SiteCommand extends ConsoleCommand {
     }
 
     private static String text(ProofAnswer proof) {
-        TextTable table = new TextTable("BUCKET", "VERSIONS", "BYTES", "CHANGE", "MENDED", "LATE");
+        TextTable table = new TextTable("BUCKET", "VERSIONS", "BYTES", "CHANGE", "REPAIRED", "LATE");
         proof.buckets().forEach(bucket -> table.add(bucket.name(), bucket.slots(), bucket.bytes(), bucket.position(),
                 bucket.mended(), bucket.late()));
         return second(proof.at()) + ": site " + proof.site()
                 + (proof.equal()
-                        ? " holds the same of these buckets\n"
-                        : " does not hold the same; spillway site status names what is missing or left behind\n")
+                        ? " is in sync for these buckets\n"
+                        : " is out of sync; spillway site status names what is missing or left behind\n")
                 + (proof.compared() == null ? "" : "compared: " + proof.compared() + "\n") + table;
     }
 
@@ -341,17 +339,21 @@ public final class SiteCommand extends ConsoleCommand {
                     + reliedOn(client.call(SiteCalls.status())));
             client.execute(SiteCalls.remove());
         }
-        out().println("this site is alone now");
+        out().println("this site is no longer paired");
         out().flush();
         return ExitCode.DONE;
     }
 
-    /** Whether the site that follows was ever complete. */
+    /** Returns whether the secondary has ever been complete. */
     private static boolean isBegun(SiteAnswer site) {
         return site.complete() != null && !site.complete().equals(Instant.EPOCH);
     }
 
-    /** @param shown how many late objects are named */
+    /**
+     * Formats the replication status.
+     *
+     * @param shown the maximum number of late objects to list
+     */
     public static String text(SiteAnswer site, int shown) {
         if (site.name() == null) {
             return "this site is not paired; to add a secondary, see: spillway site --help\n";
@@ -370,13 +372,13 @@ public final class SiteCommand extends ConsoleCommand {
         if (site.buckets().isEmpty()) {
             return text.append(site.patterns().isEmpty()
                     ? "no bucket is replicated; select buckets on the primary with: spillway site replicate\n"
-                    : "no bucket of those called " + String.join(" or ", site.patterns()) + " is replicated\n")
+                    : "no bucket matching " + String.join(" or ", site.patterns()) + " is replicated\n")
                     .append(alone(site)).append(kept(site)).toString();
         }
         TextTable table = new TextTable("BUCKET", "STATE", "LATE");
         for (BucketAnswer bucket : site.buckets()) {
             table.add(bucket.name(), !bucket.whole()
-                    ? "on its way"
+                    ? "syncing"
                     : bucket.lagMillis() > 1000 ? bucket.lagMillis() / 1000 + " s behind" : "up to date",
                     bucket.late());
         }
@@ -402,7 +404,7 @@ public final class SiteCommand extends ConsoleCommand {
         return site.problem() == null ? "" : "problem: " + site.problem() + "\n";
     }
 
-    /** What would be gone with this site. */
+    /** Lists the buckets that would be lost with this site. */
     private static String alone(SiteAnswer site) {
         return names("only this site has", site.alone());
     }
@@ -423,10 +425,10 @@ public final class SiteCommand extends ConsoleCommand {
                 + " keeps its copy", site.kept());
     }
 
-    /** What the other site alone has, if it was relied on. */
+    /** Returns a warning about the objects that only the secondary still holds, or an empty string. */
     public static String reliedOn(SiteAnswer site) {
         return "WRITES".equals(site.role()) && !site.kept().isEmpty()
-                ? " Site " + site.name() + " alone has what was deleted here since, of the buckets "
+                ? " Site " + site.name() + " has the only copy of objects deleted here after replication ended, in the buckets "
                         + String.join(", ", site.kept()) + "."
                 : "";
     }

@@ -26,22 +26,21 @@ import picocli.CommandLine.Parameters;
         "The secondary receives accounts, keys, policies, targets, webhooks and alert channels. What you configure there yourself stays and wins."}, footer = {
                 "%nExamples:", "  spillway site settings list", "  spillway site settings credentials share"})
 public final class SiteSettingsCommand extends ConsoleCommand {
-    /** The question of each command that pairs sites. */
+    /** The option and prompt for sharing target credentials, used by every command that pairs sites. */
     public static final class Consent {
-        @Option(names = "--share-credentials", negatable = true, description = "Replicate the credentials of targets, so that a promoted site goes on tiering. Asks on a terminal; otherwise the default is no.")
+        @Option(names = "--share-credentials", negatable = true, description = "Replicate the credentials of targets, so that a promoted site continues tiering. Asks on a terminal; otherwise the default is no.")
         private @Nullable Boolean share;
 
         public boolean isGiven(boolean mayAsk) {
             return share != null
                     ? share
                     : mayAsk && Confirmation.agrees(
-                            "With the credentials of your targets, the secondary goes on tiering after a failover."
-                                    + " Anyone who controls that site could then also change what is in the targets.",
+                            "With the credentials of your targets, the secondary continues tiering after a failover. Anyone who controls that site could then also change what is in the targets.",
                             "Share them? [y/N] ");
         }
     }
 
-    @Command(description = "Lists the settings that the secondary does not have as the primary does.", footer = {
+    @Command(description = "Lists the settings that differ between the primary and the secondary.", footer = {
             "%nExample:", "  spillway site settings list"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return print(appliance, answer, SiteCalls.settings(true));
@@ -92,14 +91,14 @@ public final class SiteSettingsCommand extends ConsoleCommand {
         return settings.notes().stream().map(note -> "warning: " + note + "\n").collect(Collectors.joining());
     }
 
-    /** The settings that a failover would lose or has lost, a line each. */
+    /** Lists the settings that a failover would lose or has lost, one per line. */
     static String problems(AdminClient client) throws UnreachableException {
         return last(client)
                 .map(settings -> lines(settings.differences().stream().filter(SiteAnswer.DifferenceAnswer::blocking)))
                 .orElse("");
     }
 
-    /** What a promotion has to say about the targets. */
+    /** Returns the warnings about target ownership to print after a promotion. */
     static String claims(AdminClient client) throws UnreachableException {
         return last(client).map(SiteSettingsCommand::notes).orElse("");
     }
@@ -108,7 +107,7 @@ public final class SiteSettingsCommand extends ConsoleCommand {
         try {
             return Optional.of(client.call(SiteCalls.settings(false)));
         } catch (RefusedException _) {
-            // It has no peer, or runs an earlier release.
+            // The site is not paired, or runs an earlier release.
             return Optional.empty();
         }
     }

@@ -31,7 +31,7 @@ import static io.spillway.cluster.api.text.Plural.count;
         "Shows alarms, usage, today's moves and pending work."}, footer = {
                 "%nExamples:", "  spillway status", "  spillway status --data /srv/spillway --json"})
 public final class StatusCommand extends ClientCommand {
-    /** The whole answer is for one screen; --json has all. */
+    /** The text must fit on one screen; --json prints everything. */
     private static final int MOST_ACCOUNTS = 5;
     private static final int MOST_ALARMS = 8;
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm")
@@ -50,7 +50,7 @@ public final class StatusCommand extends ClientCommand {
         return ExitCode.DONE;
     }
 
-    /** Most urgent first; a new part of the answer is a line here. */
+    /** Formats the status with the most urgent sections first. */
     private static String text(StatusAnswer status, String site, URI dashboard) {
         return String.join("\n", "spillway %s serves %s from %s%n".formatted(status.version(), status.s3(),
                 status.dataDirectory())
@@ -62,7 +62,7 @@ public final class StatusCommand extends ClientCommand {
     private static String protection(StatusAnswer status) {
         StatusAnswer.Protection known = status.protection();
         if (known == null) {
-            return "what losing this site would lose is not known yet; see: spillway bucket protection\n\n";
+            return "the data at risk if this site is lost is not known yet; see: spillway bucket protection\n\n";
         }
         String text = (known.buckets().isEmpty()
                 ? ""
@@ -76,7 +76,7 @@ public final class StatusCommand extends ClientCommand {
         return text.isEmpty() ? "" : text + "\n";
     }
 
-    /** After a fire, this is what somebody has to know first. */
+    /** Returns the line with this site's role, which an operator needs first after a disaster. */
     private static String site(SiteAnswer site) {
         return site.name() == null ? "" : SiteCommand.text(site, 0).lines().findFirst().orElse("") + "\n";
     }
@@ -94,12 +94,12 @@ public final class StatusCommand extends ClientCommand {
                     TIME.format(alarm.since()), alarm.times() == 1 ? "once" : alarm.times() + " times")));
         }
         int more = status.alarms().size() - MOST_ALARMS;
-        return text + (more > 0 ? "and " + more + " more alarms; --json has all\n" : "");
+        return text + (more > 0 ? "and " + more + " more alarms; --json lists all\n" : "");
     }
 
     private static String paused(StatusAnswer status) {
         return status.paused().stream().map(paused -> Paragraph.of(
-                "paused since %s: %s. Nothing moves or expires by it; resume it with: spillway policy resume"
+                "paused since %s: %s. It moves and expires nothing; resume it with: spillway policy resume"
                         .formatted(TIME.format(paused.since()), paused.what())))
                 .collect(Collectors.joining());
     }
@@ -186,7 +186,7 @@ public final class StatusCommand extends ClientCommand {
                                 .formatted(count(target.shredded(), "object"), target.target())));
             }
             if (target.givenUpToday() > 0) {
-                text.append(Paragraph.of("%s to %s %s given up today; spillway object explain tells why"
+                text.append(Paragraph.of("%s to %s %s abandoned today; spillway object explain shows why"
                         .formatted(count(target.givenUpToday(), "move"), target.target(),
                                 target.givenUpToday() == 1 ? "was" : "were")));
             }
@@ -200,7 +200,7 @@ public final class StatusCommand extends ClientCommand {
 
     private static String waiting(StatusAnswer status, Target target) {
         boolean alarm = status.alarms().stream().map(Warning::subject).filter(subject -> subject.startsWith("target "))
-                // That of a pair names both.
+                // The alarm subject of a mirrored pair names both targets.
                 .anyMatch(subject -> List.of(subject.substring(7).split("\\+")).contains(target.target()));
         if (alarm || target.state().equals("alarm")) {
             return "an alarm above says why";
@@ -212,7 +212,7 @@ public final class StatusCommand extends ClientCommand {
             return "a policy's window is closed, and its moves wait until " + TIME.format(target.windowOpens());
         }
         return target.restsUntil() == null
-                ? "they are moved one after the other"
+                ? "they are queued"
                 : "its budget is used up, and resets at " + TIME.format(target.restsUntil());
     }
 }

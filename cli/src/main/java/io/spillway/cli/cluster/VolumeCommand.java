@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "volume", description = "Lists and drains volumes, and gives up lost ones.", footer = {"%nExamples:",
+@Command(name = "volume", description = "Lists and drains volumes, and abandons lost ones.", footer = {"%nExamples:",
         "  spillway volume list", "  spillway volume drain 0b1c7f0e"})
 public final class VolumeCommand extends ServiceVerbs {
     @Override
@@ -42,7 +42,7 @@ public final class VolumeCommand extends ServiceVerbs {
     }
 
     public static String text(ServicesAnswer services) {
-        TextTable volumes = new TextTable("VOLUME", "WRITE", "READ", "SLOTS", "CHUNKS", "WHERE, AND WHY");
+        TextTable volumes = new TextTable("VOLUME", "WRITE", "READ", "SLOTS", "CHUNKS", "PATH AND REASON");
         for (VolumeService volume : services.volumes()) {
             volumes.add(volume.volume(), volume.writing(), volume.reading(),
                     volume.slots().isEmpty() ? "-" : String.join(",", volume.slots()),

@@ -16,7 +16,10 @@ import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.cli.text.Paragraph;
 
-/** The rate, time left and limit of the transfers that a command waits for, and afterwards what they have moved. */
+/**
+ * Reports the rate, remaining time and bottleneck of the transfers that a command waits for, and their totals
+ * afterwards.
+ */
 public final class ActivityWatch {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm z")
             .withZone(ZoneId.systemDefault());
@@ -36,7 +39,10 @@ public final class ActivityWatch {
         this.wanted = wanted;
     }
 
-    /** Lines to append to the command's own, each after a break. In a standstill there are none, so that its reason shows. */
+    /**
+     * Returns progress lines, each preceded by a line break. Stalled transfers have none, so that the reason for the
+     * stall stays visible.
+     */
     public String progress() {
         if (System.nanoTime() - asked >= EVERY.toNanos()) {
             running = ask().filter(ActivityAnswer::running).toList();
@@ -46,7 +52,7 @@ public final class ActivityWatch {
                 .map(one -> "\n" + one.progress()).collect(Collectors.joining());
     }
 
-    /** As of the last {@link #progress}; zero if it is not known. */
+    /** Returns the remaining time as of the last {@link #progress}, or zero if it is unknown. */
     public Duration left() {
         return Duration.ofSeconds(
                 running.stream().mapToLong(one -> Objects.requireNonNullElse(one.secondsLeft(), 0L)).max().orElse(0));
@@ -57,7 +63,7 @@ public final class ActivityWatch {
                 .collect(Collectors.joining());
     }
 
-    /** The running transfers by name, for commands that do not wait. */
+    /** Describes the running transfers, for commands that do not wait. */
     public String running() {
         return ask().filter(ActivityAnswer::running).map(ActivityWatch::text).collect(Collectors.joining());
     }

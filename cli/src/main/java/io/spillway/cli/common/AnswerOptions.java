@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Whether an answer is printed for people or for programs. */
+/** The option that selects text or JSON output. */
 public final class AnswerOptions {
     @Option(names = "--json", description = "Print the result as JSON.")
     private boolean json;
@@ -21,24 +21,26 @@ public final class AnswerOptions {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec = CommandSpec.create();
 
-    /** For an answer that is printed while it comes. */
+    /** Returns whether JSON was requested, for commands that stream their output. */
     public boolean json() {
         return json;
     }
 
-    /** Prints what people see before the answer. A program reads one document, so there it goes to the error stream. */
+    /**
+     * Prints a notice before the result. With --json it goes to standard error, so that the output stays one document.
+     */
     public void preface(String text) {
         PrintWriter stream = json ? spec.commandLine().getErr() : spec.commandLine().getOut();
         stream.println(Paragraph.fitted(text));
         stream.flush();
     }
 
-    /** Prints the answer as it came, or the text that was made of it. */
+    /** Prints the JSON response unchanged with --json, and the supplied text otherwise. */
     public void print(String answer, Supplier<String> text) {
         spec.commandLine().getOut().append(json ? answer + "\n" : Paragraph.fitted(text.get())).flush();
     }
 
-    /** Prints the answer as it came, or as the text that is made of it. */
+    /** Prints the JSON response unchanged with --json, and otherwise parses and formats it. */
     public <T> void print(String answer, Class<T> type, Function<T, String> text)
             throws RefusedException {
         String made = json ? "" : text.apply(AdminClient.read(answer, type));
@@ -51,7 +53,7 @@ public final class AnswerOptions {
         print(client.json(call), call.response(), text);
     }
 
-    /** All of a command that is one request. Returns the exit code. */
+    /** Connects, sends one request, prints the response and returns the exit code. */
     public <T> int show(ApplianceOptions appliance, Call<T> call, Function<T, String> text) throws Exception {
         try (AdminClient client = appliance.connect()) {
             print(client, call, text);

@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** How a command finds the appliance that it speaks to. */
+/** The options that locate an appliance and authenticate to it. */
 public final class ApplianceOptions {
     private static final String TOKEN_VARIABLE = "SPILLWAY_ADMIN_TOKEN";
 
@@ -101,8 +101,7 @@ public final class ApplianceOptions {
         return RunFile.read(data).map(RunFile::admin).orElseThrow(() -> new UnreachableException(
                 DataDirectory.claimant(data)
                         .map(process -> "the node on " + data + " (process " + process
-                                + ") is starting or waiting for its peers; its log tells why."
-                                + " If most nodes are lost for good, stop it and run: spillway cluster recover")
+                                + ") is starting or waiting for its peers; its log shows why. If most nodes are permanently lost, stop it and run: spillway cluster recover")
                         .orElseGet(() -> "no appliance runs on the data directory " + data
                                 + "; start it with: spillway serve --data "
                                 + Shell.quote(data))));

@@ -7,16 +7,16 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.cli.text.Paragraph;
 import picocli.CommandLine.Option;
 
-/** Asks before a command does what cannot be undone by itself. */
+/** Asks for confirmation before an irreversible action. */
 public final class Confirmation {
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
     /**
-     * Returns once somebody has agreed.
+     * Returns once the user has confirmed.
      *
-     * @param consequences what will happen, and what can be done instead; one or more sentences
-     * @throws RefusedException if nobody did, or nobody is there to be asked
+     * @param consequences what will happen and what can be done instead, in whole sentences
+     * @throws RefusedException if the user declines or there is no terminal
      */
     public void require(String consequences) throws RefusedException {
         if (yes) {
@@ -37,20 +37,19 @@ public final class Confirmation {
         }
     }
 
-    /** Whether there is a terminal to ask on. */
     public static boolean canAsk() {
         return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
     }
 
-    /** Whether nobody is asked. */
+    /** Returns whether --yes was given. */
     public boolean isGiven() {
         return yes;
     }
 
-    /** Asks twice: the second time for a word that nobody types by accident. */
+    /** Asks for confirmation, and then requires the user to type a word. */
     public void requireWord(String consequences, String word) throws RefusedException {
         require(consequences);
-        if (!yes && !ask("This cannot be undone.", "Write " + word + " to do it: ").equals(word)) {
+        if (!yes && !ask("This cannot be undone.", "Type " + word + " to confirm: ").equals(word)) {
             throw new RefusedException("nothing was done");
         }
     }

@@ -4,12 +4,12 @@ package io.spillway.cli.common;
 public final class ExitCode {
     public static final int DONE = 0;
     public static final int FAILED = 1;
-    /** The command or the configuration was written wrongly. */
+    /** The command line or the configuration is invalid. */
     public static final int USAGE = 2;
     /** No appliance answered. */
     public static final int UNREACHABLE = 3;
 
-    /** Some of it was done; what was not is told. */
+    /** The command succeeded in part, and its output lists what failed. */
     public static final int PARTLY = 4;
 
     private ExitCode() {}

@@ -6,7 +6,7 @@ import io.spillway.policy.TimeText;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Instants as people write them. */
+/** Parses a date, a relative time or an ISO instant. */
 public final class InstantConverter implements ITypeConverter<Instant> {
     public static final String FORMS = "a day (2027-08-01, from midnight UTC), a time from now (+90d) or an instant"
             + " (2027-08-01T18:00:00Z)";
@@ -14,6 +14,6 @@ public final class InstantConverter implements ITypeConverter<Instant> {
     @Override
     public Instant convert(String text) {
         return TimeText.parseWithUtcDays(text)
-                .orElseThrow(() -> new TypeConversionException("\"" + text + "\" is no time; write " + FORMS));
+                .orElseThrow(() -> new TypeConversionException("\"" + text + "\" is not a time; write " + FORMS));
     }
 }

@@ -7,7 +7,7 @@ import io.spillway.policy.TimeText;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** A moment in the past: a time, or how long ago it was. */
+/** Parses a past time, given as a timestamp or as a duration ago. */
 public final class MomentConverter implements ITypeConverter<Instant> {
     public static final String FORMS = "such as 2026-12-24T18:00:00Z, \"2026-12-24 19:00\" in this machine's time zone, or 2h for two hours ago";
 

@@ -12,23 +12,27 @@ import io.spillway.cluster.api.text.DataSize;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list of objects that is printed page by page as it comes, since there may be millions.
+ * Prints a list of objects page by page, since there may be millions.
  *
- * @param text an object's line, for people
- * @param bytes an object's size
- * @param none what stands in the place of an empty list
- * @param sum what the objects are, before their number
+ * @param text formats an object's line
+ * @param bytes returns an object's size
+ * @param none the message for an empty list
+ * @param sum the label of the totals line
  */
 public record ObjectList<T>(Function<T, String> text, ToLongFunction<T> bytes, String none, String sum) {
-    /** @param next from where the page behind it begins; null at the end */
+    /**
+     * One page of objects.
+     *
+     * @param next the cursor of the next page, or null on the last page
+     */
     public record Page<T>(List<T> objects, @Nullable String next) {}
 
-    /** Asks an appliance for a page. */
+    /** Fetches a page from the appliance. */
     public interface Pages<T> {
         Page<T> get(Map<String, String> query) throws Exception;
     }
 
-    /** Answers how many objects there are. */
+    /** Prints all pages and returns the number of objects. */
     public long print(PrintWriter out, AnswerOptions answer, Map<String, String> query, Pages<T> pages)
             throws Exception {
         long objects = 0;

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** Quotas as the command line reads and prints them. */
+/** Parses and formats quotas for the command line. */
 public final class QuotaText {
     private QuotaText() {}
 
-    /** The limits that were given; a size is turned into a number, and words are left to the appliance. */
+    /** Returns the given limits. Sizes are converted to bytes, and keywords are left for the appliance to interpret. */
     public static Map<String, String> limits(CommandSpec spec, @Nullable String objects, @Nullable String bytes) {
         Map<String, String> limits = new HashMap<>();
         if (objects != null) {

@@ -4,7 +4,7 @@ import io.spillway.cluster.api.text.DataSize;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Bytes a second. */
+/** Parses a rate into bytes per second. */
 public final class RateConverter implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {

@@ -4,9 +4,9 @@ import java.util.Optional;
 
 import picocli.CommandLine.IVersionProvider;
 
-/** Which release this is. */
+/** Provides the version of this release. */
 public final class Release implements IVersionProvider {
-    /** From the jar's manifest; classes that run outside a jar are somebody's working copy. */
+    /** The version in the jar's manifest, or "development" outside a jar. */
     public static final String VERSION = Optional.ofNullable(Release.class.getPackage().getImplementationVersion())
             .orElse("development");
 

@@ -10,7 +10,7 @@ public final class SizeConverter implements ITypeConverter<DataSize> {
         try {
             return DataSize.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new TypeConversionException("\"" + text + "\" is no size; " + e.getMessage());
+            throw new TypeConversionException("\"" + text + "\" is not a size; " + e.getMessage());
         }
     }
 }

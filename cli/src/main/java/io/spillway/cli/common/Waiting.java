@@ -16,7 +16,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** Whether a command waits for what the appliance does in the background, and how long at most. */
+/** The --wait and --timeout options, and the polling loop behind them. */
 public final class Waiting {
     private static final long MIN_POLL_MILLIS = 20;
     /** More requests would take CPU time from the work itself. */
@@ -36,22 +36,22 @@ public final class Waiting {
         return wanted;
     }
 
-    /** The most time, as people write it. */
+    /** Returns the timeout as text, such as 30m. */
     public String limit() {
         return DurationText.written(oldSpelling.orElse(limit));
     }
 
-    /** When patience ends, by {@link System#nanoTime}. */
+    /** Returns the deadline on the {@link System#nanoTime} clock. */
     public long end() {
         return System.nanoTime() + oldSpelling.orElse(limit).toNanos();
     }
 
-    /** Asks the appliance how far its work is. */
+    /** Fetches the current state of background work. */
     public interface Question<T> {
         T ask() throws UnreachableException, RefusedException;
     }
 
-    /** Asks until the work is over or patience ends, and says meanwhile how far it is; answers what it heard last. */
+    /** Polls and shows progress until the work finishes or the deadline passes. Returns the last state. */
     public static <T> T until(Predicate<T> over, long end, T first, Question<T> next, Function<T, String> howFar,
             PrintWriter err) throws UnreachableException, RefusedException, InterruptedException {
         return until(over, end, first, next, howFar, new ActivityWatch(() -> new ActivityAnswer[0], _ -> true), err);
@@ -75,7 +75,7 @@ public final class Waiting {
         return heard;
     }
 
-    /** Between two polls. The end is noticed within a tenth of a second, or a hundredth of the time waited. */
+    /** Returns the delay between polls. Completion is noticed within 100 ms, or a hundredth of the time waited. */
     public static Duration interval(Duration waited, Duration left) {
         long early = Math.min(waited.toMillis() / 4, USUAL_POLL_MILLIS);
         return Duration.ofMillis(Math.clamp(Math.max(early, Math.max(waited.toMillis() / 100, left.toMillis() / 20)),
@@ -87,7 +87,7 @@ public final class Waiting {
         @Override
         public Duration convert(String text) {
             return DurationText.parse(text).orElseThrow(
-                    () -> new TypeConversionException("\"" + text + "\" is no duration; " + DurationText.REMEDY));
+                    () -> new TypeConversionException("\"" + text + "\" is not a duration; " + DurationText.REMEDY));
         }
     }
 }

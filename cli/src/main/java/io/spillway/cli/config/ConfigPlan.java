@@ -53,7 +53,7 @@ final class ConfigPlan {
         files.forEach(file -> pending.add(file.id()));
         for (DeclaredResource resource : current) {
             String id = resource.kind() + "/" + resource.name();
-            // Every appliance has the first account.
+            // The default account always exists.
             if (!pending.remove(id) && !(id.equals("account/default") && resource.settings().isEmpty())) {
                 (prune && resource.removal() == null ? removed : kept).add(resource);
             }
@@ -127,7 +127,7 @@ final class ConfigPlan {
                 "prune", prune, "pending", related);
     }
 
-    /** It plans the policies that change, which reads their buckets. */
+    /** Returns the differences. It plans each changed policy, which scans that policy's buckets. */
     Differences differences() throws UnreachableException, RefusedException, InterruptedException {
         Map<String, String> effects = new TreeMap<>();
         for (ResourceChange change : changes) {
@@ -145,7 +145,7 @@ final class ConfigPlan {
         return new Differences(changes, removed, kept, effects, unsetVariables);
     }
 
-    /** Stops at the first failure. */
+    /** Applies the changes in order, and stops at the first failure. */
     void apply(Confirmation confirmation, PrintWriter log)
             throws UnreachableException, RefusedException, InterruptedException {
         int done = 0;

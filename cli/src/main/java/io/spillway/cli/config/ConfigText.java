@@ -65,7 +65,7 @@ final class ConfigText {
         return head + " " + before + (before.isEmpty() || after.isEmpty() ? "" : " -> ") + after;
     }
 
-    /** One hunk, from the first line that differs to the last. */
+    /** Returns one diff hunk, from the first line that differs to the last. */
     private static String lines(List<String> before, List<String> after) {
         int shorter = Math.min(before.size(), after.size());
         int head = 0;

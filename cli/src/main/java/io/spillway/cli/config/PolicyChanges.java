@@ -29,7 +29,7 @@ import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
 import org.jspecify.annotations.Nullable;
 
-/** Previews and applies the policies of a configuration folder. None comes in force before its plan was shown. */
+/** Previews and applies the policies of a configuration folder. No policy takes effect before its plan is shown. */
 final class PolicyChanges {
     private final AdminClient appliance;
     private final PrintWriter err;
@@ -60,7 +60,7 @@ final class PolicyChanges {
         return problems;
     }
 
-    /** The plan and the bill of a change. */
+    /** Returns the plan and cost estimate of a policy change. */
     String preview(String name, SettingChange text)
             throws UnreachableException, RefusedException, InterruptedException {
         AdminClient client = appliance.in(NamespaceName.of(name));
@@ -79,7 +79,7 @@ final class PolicyChanges {
                 && client.call(PolicyCalls.check(text)).accepted();
     }
 
-    /** Puts a text in force, or without one deletes the policy. */
+    /** Applies the policy text, or deletes the policy if the text is null. */
     void apply(String name, @Nullable String text, Confirmation confirmation, PrintWriter log)
             throws UnreachableException, RefusedException, InterruptedException {
         AdminClient client = appliance.in(NamespaceName.of(name));
@@ -87,10 +87,10 @@ final class PolicyChanges {
         PlanAnswer seen = shown.get(name);
         if (seen == null || !Objects.equals(seen.version(), plan.version()) || !buckets(seen).equals(buckets(plan))) {
             log.append(Paragraph.fitted(PolicyPlanCommand.text(plan, List.of()) + bill(client, "After", text))).flush();
-            confirmation.require("Policy " + name + (text == null ? " ends." : " comes in force."));
+            confirmation.require("Policy " + name + (text == null ? " will be removed." : " will take effect."));
         }
         if (plan.irreversible().isPresent()) {
-            confirmation.require("Policy " + name + " comes in force. " + plan.irreversible().get());
+            confirmation.require("Policy " + name + " will take effect. " + plan.irreversible().get());
         }
         client.execute(PolicyCalls.applyConfirmed(plan));
     }

@@ -28,14 +28,14 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 /**
  * The file of one resource: a policy's own text, or flat YAML.
  *
- * @param lines where each key stands
+ * @param lines the line number of each key
  */
 public record ResourceFile(ResourceType type, String name, Path path, Map<String, String> settings,
         Map<String, Reference> secrets, Map<String, Integer> lines) {
     static final String HEADER = "apiVersion: spillway/v1\n";
     private static final String VERSION_KEY = "apiVersion";
 
-    /** Where a secret is: in the variable ({@code env}) or the {@code file} of this name. */
+    /** A reference to a secret in an environment variable ({@code env}) or a {@code file}. */
     public record Reference(String source, String name) {}
 
     static ResourceFile read(ResourceType type, String name, Path path) throws RefusedException {
@@ -54,7 +54,7 @@ public record ResourceFile(ResourceType type, String name, Path path, Map<String
                 file.add(entry);
             }
         } catch (MalformedYamlException e) {
-            // Without the line itself, which may hold a secret.
+            // The error omits the line itself, which may hold a secret.
             throw file.fault(e.position().line(), (e.getMessage() + "; " + e.remedy())
                     .replace("policies", "these files").replace("one policy", "one " + type));
         }
@@ -82,7 +82,7 @@ public record ResourceFile(ResourceType type, String name, Path path, Map<String
                             + " or for a secret { env: VARIABLE } or { file: PATH }");
                 }
                 var reference = new Reference(parts.getFirst().key(), scalar(entry, parts.getFirst().value()));
-                // It may be the secret itself, so it is not repeated.
+                // The value may be the secret itself, so the error omits it.
                 if (reference.source.equals("env")
                         ? !reference.name.matches("[A-Za-z_]\\w*")
                         : reference.name.matches("(?s).*(://|\n).*")) {
@@ -126,7 +126,7 @@ public record ResourceFile(ResourceType type, String name, Path path, Map<String
         return values;
     }
 
-    /** The problem with its file and line. */
+    /** Formats the problem with its file and line number. */
     public String locate(SettingProblem problem) {
         return path + ":" + lines.getOrDefault(problem.key(), Math.max(1, problem.line())) + ": "
                 + (problem.key().isEmpty() ? "" : problem.key() + ": ") + problem.message();

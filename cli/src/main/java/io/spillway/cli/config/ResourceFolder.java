@@ -24,16 +24,16 @@ import io.spillway.policy.language.Suggestion;
 
 /** A folder with {@code KIND/NAME.yaml} for each resource. Those of another namespace are below {@code namespaces/NAME}. */
 public record ResourceFolder(Path root) {
-    /** Tells the folder from any other, so that a wrong path prunes nothing. */
+    /** This file identifies a configuration folder, so that a wrong path prunes nothing. */
     private static final String MARKER = "appliance.yaml";
     private static final String MARKER_TEXT = "# Marks this folder for \"spillway config\".\n" + ResourceFile.HEADER;
     private static final String YAML = "(?i)\\.ya?ml$";
-    /** Each costs a request. */
+    /** Each file costs one request. */
     private static final int MAX_FILES = 20_000;
 
     private record Located(ResourceType type, String name, Path path) {}
 
-    /** All files in the order of their kinds. A refusal names the first fault of each file. */
+    /** Reads all files, ordered by resource type. An error lists the first problem of each file. */
     public List<ResourceFile> read() throws RefusedException, IOException {
         requireMarker();
         List<ResourceFile> files = new ArrayList<>();
@@ -159,7 +159,7 @@ public record ResourceFolder(Path root) {
         }
     }
 
-    /** Without hidden files, notes and the backups of editors. */
+    /** Lists a folder, skipping hidden files, notes and editor backups. */
     private static List<Path> entries(Path folder) throws IOException {
         try (Stream<Path> all = Files.list(folder)) {
             return all.filter(

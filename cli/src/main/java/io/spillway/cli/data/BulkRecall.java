@@ -22,12 +22,12 @@ import io.spillway.policy.price.Money;
 public final class BulkRecall {
     /** Counting a hundred million objects takes minutes. */
     private static final Duration COUNTING = Duration.ofDays(1);
-    /** What Azure rehydrates in an hour at high priority. */
+    /** Azure rehydrates this many bytes per hour at high priority. */
     private static final long EXPEDITED_BYTES = 10L << 30;
 
     private BulkRecall() {}
 
-    /** The caller resumes or cancels the job. */
+    /** Creates a recall job and waits until it has counted its objects. The caller resumes or cancels the job. */
     public static RecallJobAnswer count(AdminClient client, Map<String, ?> selection, PrintWriter err)
             throws UnreachableException, RefusedException, InterruptedException {
         RecallJobAnswer begun = client.call(RecallCalls.plan(selection));
@@ -36,10 +36,10 @@ public final class BulkRecall {
                 now -> "%,d objects so far".formatted(now.objects()), err);
     }
 
-    /** What there is to bring back, and what that takes. */
+    /** Describes the objects to recall, with the estimated time and cost. */
     public static String plan(RecallJobAnswer job) {
         if (job.objects() == 0 && job.staying() == 0) {
-            return "nothing of this is in a target%s%n".formatted(
+            return "no selected object is in a target%s%n".formatted(
                     job.policy() == null ? "" : "; \"spillway policy list\" lists the policies");
         }
         String stay = job.stays().equals(RecallJobAnswer.FOREVER)
@@ -63,7 +63,7 @@ public final class BulkRecall {
                     + ". Their copies in the target will be deleted after tier.garbage-grace."));
         }
         if (job.staying() > 0) {
-            text.append(Paragraph.of("%s here already with a stay, and will stay %s."
+            text.append(Paragraph.of("%s already local and pinned, and will stay %s."
                     .formatted(Plural.count(job.staying(), "object", "is", "are"), stay)));
         }
         return text.toString();
@@ -98,7 +98,7 @@ public final class BulkRecall {
         }
         String early = part.early() == null || part.early() < 0.01
                 ? ""
-                : " What was there for less than %d days is paid for until then: up to %s more.".formatted(
+                : " Objects stored for less than %d days incur an early deletion fee: up to %s more.".formatted(
                         part.leastDays(), Money.of(part.early()).text(String.valueOf(part.currency())));
         return "It costs " + cost(part).text(String.valueOf(part.currency())) + "." + early;
     }

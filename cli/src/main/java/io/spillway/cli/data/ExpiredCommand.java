@@ -43,7 +43,7 @@ public final class ExpiredCommand extends ConsoleCommand {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm")
             .withZone(ZoneId.systemDefault());
     private static final ObjectList<Expired> OBJECTS = new ObjectList<>(ExpiredCommand::text, Expired::bytes,
-            "nothing has expired that could be brought back", "can be brought back");
+            "no expired objects can be restored", "restorable");
 
     private static String text(Expired gone) {
         return "%s (%s, version %s)%n    expired %s by rule \"%s\" of policy %s; restorable until %s%n".formatted(
@@ -128,7 +128,7 @@ public final class ExpiredCommand extends ConsoleCommand {
         return taken.isEmpty() && lost.isEmpty() && objects > 0 ? ExitCode.DONE : ExitCode.PARTLY;
     }
 
-    /** Whoever forgets to say what is meant does not mean all of it. */
+    /** Builds the query from an explicit selection, so that a forgotten argument never selects everything. */
     private static Map<String, String> wanted(@Nullable String key, @Nullable String prefix, @Nullable String rule,
             @Nullable String version, boolean all) throws RefusedException {
         if ((key == null ? 0 : 1) + (prefix == null ? 0 : 1) + (all ? 1 : 0) != 1 && (rule == null || key != null
@@ -194,7 +194,7 @@ public final class ExpiredCommand extends ConsoleCommand {
         StringBuilder text = new StringBuilder(back.objects() == 0 && back.taken().isEmpty() && back.lost().isEmpty()
                 ? "nothing was restored: no such object has expired; see what has with: spillway object expired list %s%n"
                         .formatted(bucket)
-                : "back: %,d, with %s%n".formatted(back.objects(), new DataSize(back.bytes())));
+                : "restored: %,d, with %s%n".formatted(back.objects(), new DataSize(back.bytes())));
         back.taken()
                 .forEach(key -> text.append("not restored, because a newer object has the key: %s%n".formatted(key)));
         back.lost()
@@ -213,7 +213,7 @@ public final class ExpiredCommand extends ConsoleCommand {
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> time = duration == null ? Map.of() : Map.of("time", duration);
         return answer.show(appliance, ObjectCalls.allowExpiry(bucket, time), letGo -> letGo.held().isEmpty()
-                ? "the brake holds nothing in bucket %s%n".formatted(bucket)
+                ? "the brake blocks nothing in bucket %s%n".formatted(bucket)
                 : "allowed until %s; the objects expire when the policy runs next, or now with: spillway policy run %s%n"
                         .formatted(TIME.format(letGo.until()),
                                 letGo.held().getFirst().policy().split(":")[0]));

@@ -66,7 +66,7 @@ public final class ExplainCommand extends ClientCommand {
         return ExitCode.DONE;
     }
 
-    /** Empty for an object that is not there, but of which there is something to tell. */
+    /** Returns the placement as JSON, or empty for a deleted object that still has a deletion record. */
     private static Optional<String> placement(AdminClient client, Map<String, String> query, HistoryAnswer history)
             throws UnreachableException, RefusedException {
         try {
@@ -79,19 +79,19 @@ public final class ExplainCommand extends ClientCommand {
         }
     }
 
-    /** Who deleted the object, or versions of it, and how each comes back. */
-    @SuppressWarnings("ReferenceEquality") // the same one is meant
+    /** Describes who deleted the object or its versions, and how to restore each. */
+    @SuppressWarnings("ReferenceEquality") // Identity is intended.
     private String deletions(AdminClient client, HistoryAnswer history)
             throws UnreachableException, RefusedException {
         StringBuilder text = new StringBuilder();
         HistoryAnswer.Deleted deleted = history.deleted();
-        // A marker that a rule has made is told with that rule.
+        // A delete marker created by a rule is reported below, with that rule.
         if (deleted != null && history.expired().stream().noneMatch(ExpiredAnswer.Expired::marked)) {
             text.append('\n').append(line("deleted", "at %s by %s; a delete marker hides it".formatted(deleted.at(),
                     deleted.who())));
             text.append(deleted.behind() == null
-                    ? line("can come back", "no: only the delete marker is left of it")
-                    : line("can come back", "as long as version " + deleted.behind() + " is kept, with:")
+                    ? line("restorable", "no: only the delete marker is left of it")
+                    : line("restorable", "as long as version " + deleted.behind() + " is kept, with:")
                             + command(List.of(List.of("aws", "--endpoint-url",
                                     client.call(ClusterCalls.status()).s3(),
                                     "s3api", "delete-object"),
@@ -108,7 +108,7 @@ public final class ExplainCommand extends ClientCommand {
                     gone.policy())));
             text.append(line("still stored",
                     gone.marked() ? "behind a delete marker, until the old version is removed" : null));
-            text.append(line("can come back", "until " + gone.until() + ", with:"));
+            text.append(line("restorable", "until " + gone.until() + ", with:"));
             text.append(restoreCommand(client.namespace(),
                     history.expired().size() == 1 ? List.of() : List.of("--version-id", gone.version())));
             text.append(line("also at", history.keeper() == null || gone != history.expired().getLast()
@@ -127,7 +127,7 @@ public final class ExplainCommand extends ClientCommand {
                         where));
     }
 
-    /** As a shell takes it. Its parts stand in lines of their own if they do not fit one. */
+    /** Formats a shell command, with one part per line if it is too long for one line. */
     private static String command(List<List<String>> parts) {
         List<String> lines = parts.stream().filter(words -> !words.isEmpty())
                 .map(words -> Shell.command(words.toArray())).toList();
@@ -144,7 +144,7 @@ public final class ExplainCommand extends ClientCommand {
             text.append(line("why here", last.movement() + ": " + last.state() + ", " + cause(last)));
             text.append(line("moved with", last.proof() == null ? null : last.proof() + " at " + last.proven()));
             text.append(line("local until", last.releaseDue()));
-            text.append(line("given up", last.reason()));
+            text.append(line("abandoned", last.reason()));
         }
         HistoryAnswer.Proof proof = history.proof();
         if (proof != null) {
@@ -202,11 +202,11 @@ public final class ExplainCommand extends ClientCommand {
                 outlook.ruleNow() == null ? undecided : "rule \"" + outlook.ruleNow() + "\" decides")));
         text.append(line("also at", outlook.replicate() == null
                 ? null
-                : "site " + outlook.replicate() + "; spillway site status tells how far it is"));
+                : "site " + outlook.replicate() + "; spillway site status shows the progress"));
         text.append(line("protected by",
                 outlook.protectedBy() == null
                         ? null
-                        : "target " + outlook.protectedBy() + "; spillway bucket protection tells how far it is"));
+                        : "target " + outlook.protectedBy() + "; spillway bucket protection shows the progress"));
         text.append(line("what next", remedy));
         if (remedy == null || (outlook.nextRule() != null && !outlook.there())) {
             text.append(line("what next", next(outlook)));
@@ -222,7 +222,7 @@ public final class ExplainCommand extends ClientCommand {
 
     private static String next(HistoryAnswer.Outlook outlook) {
         if (outlook.nextRule() == null) {
-            return "nothing, as the object is";
+            return "nothing, unless the object changes";
         }
         return outlook.there()
                 ? (outlook.changesStoragePolicy()
@@ -234,7 +234,7 @@ public final class ExplainCommand extends ClientCommand {
 
     private static String cause(HistoryAnswer.Transition last) {
         return last.rule() == null
-                ? (last.movement().startsWith("copy") ? "for protection, at " : "asked for at ") + last.at()
+                ? (last.movement().startsWith("copy") ? "for protection, at " : "requested at ") + last.at()
                 : "by rule \"%s\" of policy %s, version %d, at %s".formatted(last.rule(), last.policy(),
                         last.version(), last.at());
     }
@@ -312,9 +312,9 @@ public final class ExplainCommand extends ClientCommand {
                 .orElse("");
     }
 
-    /** An object as the command line names it. */
+    /** An object given on the command line as BUCKET/KEY. */
     record ObjectPath(String bucket, String key) {
-        /** Without the {@code s3://} with which clients of S3 begin. */
+        /** Removes a leading {@code s3://}. */
         static String plain(String text) {
             return text.startsWith("s3://") ? text.substring("s3://".length()) : text;
         }
@@ -325,7 +325,7 @@ public final class ExplainCommand extends ClientCommand {
                 String path = plain(text);
                 int slash = path.indexOf('/');
                 if (slash < 1 || slash == path.length() - 1) {
-                    throw new TypeConversionException("\"" + text + "\" is no object; write BUCKET/KEY");
+                    throw new TypeConversionException("\"" + text + "\" is not an object; write BUCKET/KEY");
                 }
                 return new ObjectPath(path.substring(0, slash), path.substring(slash + 1));
             }

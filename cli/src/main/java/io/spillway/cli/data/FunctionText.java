@@ -14,7 +14,10 @@ import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.PrintableWriter;
 
-/** Prints functions for people. Text from a function stands behind a margin, so that it cannot pass for ours. */
+/**
+ * Formats functions as text. A function's own output is indented behind a margin, so that it cannot be mistaken for
+ * Spillway's.
+ */
 final class FunctionText {
     private FunctionText() {}
 

@@ -39,14 +39,14 @@ public final class LostCommand extends ClientCommand {
         }
     }
 
-    /** One damaged byte is enough for a pack, whose other objects can be read. */
+    /** Formats a lost object. One bad byte marks a whole pack as damaged, so its objects may still be readable. */
     private static String text(Lost lost) {
         return "%s/%s (%s): %s%s%n".formatted(lost.bucket(), PrintableWriter.line(lost.key()),
                 new DataSize(lost.size()) + (Boolean.TRUE.equals(lost.history()) ? ", in the history" : ""),
                 lost.target() == null || lost.since() == null
                         ? lost.cause().equals("damaged")
-                                ? "its last copy here is damaged"
-                                : "went with a former node or volume"
+                                ? "its last local replica is damaged"
+                                : "lost with a former node or volume"
                         : "%s in target %s, found %s".formatted(
                                 lost.cause().equals("altered")
                                         ? "its remote object is damaged and may hold it still"

@@ -81,7 +81,7 @@ public final class RecallCommand extends ClientCommand {
     @Mixin
     private final Waiting waiting = new Waiting();
 
-    /** A time that is over, most easily said by how long ago it was. */
+    /** Parses a past time, given as a duration ago, a date or an instant. */
     static final class PastConverter implements ITypeConverter<Instant> {
         static final String FORMS = "a day (2027-08-01, from midnight UTC), or an instant (2027-08-01T18:00:00Z)";
 
@@ -92,14 +92,14 @@ public final class RecallCommand extends ClientCommand {
         }
     }
 
-    /** One instant for all requests, so that asking again changes nothing. */
+    /** Converts --stay to a fixed instant, so that repeated requests are idempotent. */
     static final class StayConverter implements ITypeConverter<String> {
         @Override
         public String convert(String text) {
             return text.equals(RecallJobAnswer.FOREVER)
                     ? text
                     : DurationText.parse(text).map(Instant.now()::plus).orElseThrow(() -> new TypeConversionException(
-                            "\"" + text + "\" is no stay; " + DurationText.REMEDY + ", or forever")).toString();
+                            "\"" + text + "\" is not a duration; " + DurationText.REMEDY + ", or forever")).toString();
         }
     }
 
@@ -111,11 +111,11 @@ public final class RecallCommand extends ClientCommand {
         int slash = what.indexOf('/');
         if (many && slash >= 0) {
             throw new ParameterException(spec.commandLine(),
-                    "many objects go with a bucket alone, not with " + what + "; put the rest into --prefix");
+                    "a bulk recall takes only a bucket, not " + what + "; put the rest into --prefix");
         }
         if (!many && (slash < 1 || slash == what.length() - 1)) {
             throw new ParameterException(spec.commandLine(), "\"" + what
-                    + "\" is no object; write BUCKET/KEY, or BUCKET --prefix PREFIX (--prefix= for all of it)");
+                    + "\" is not an object; write BUCKET/KEY, or BUCKET --prefix PREFIX (--prefix= for all of it)");
         }
         if (!many && plan) {
             throw new ParameterException(spec.commandLine(),
@@ -141,7 +141,7 @@ public final class RecallCommand extends ClientCommand {
         RecallAnswer result = waiting.wanted()
                 ? Waiting.until(now -> now.planned() + now.busy() == 0, waiting.end(), asked,
                         () -> unlessFailed(question.ask()),
-                        now -> now.busy() > 0 ? "it waits for another move to end" : "it is on its way",
+                        now -> now.busy() > 0 ? "waiting for another move to finish" : "recalling",
                         new ActivityWatch(client, RecallCommand::isSingle),
                         err())
                 : asked;
@@ -186,13 +186,12 @@ public final class RecallCommand extends ClientCommand {
 
     private RefusedException late(String what) {
         return new RefusedException(what + " not here after " + waiting.limit()
-                + "; the recall continues. Objects in an archive class take hours. spillway status tells whether a"
-                + " target is unreachable, and spillway object lost names objects whose data is lost");
+                + "; the recall continues. Objects in an archive class take hours. spillway status shows whether a target is unreachable, and spillway object lost names objects whose data is lost");
     }
 
     private static String text(RecallAnswer result) {
         if (result.local() > 0) {
-            return "it is here%n".formatted();
+            return "the object is local%n".formatted();
         }
         if (result.lost() > 0) {
             return "its data was lost with the former node; put the object again, or delete it%n".formatted();
@@ -201,7 +200,7 @@ public final class RecallCommand extends ClientCommand {
             return "the recall has started again; the last attempt failed: %s%n".formatted(result.lastFailure());
         }
         return result.busy() > 0
-                ? "another move of it is under way; ask again%n".formatted()
+                ? "another move of this object is in progress; try again%n".formatted()
                 : ("the recall has started; if its target is unreachable (see spillway status), it continues"
                         + " when the target is back%n").formatted();
     }
@@ -219,7 +218,7 @@ public final class RecallCommand extends ClientCommand {
         try {
             if (counted.targets().stream()
                     .anyMatch(part -> part.restores() > 0 || BulkRecall.cost(part).amount() >= 0.01)) {
-                confirmation.require("This is paid for.");
+                confirmation.require("The provider charges for this recall.");
             }
         } catch (RefusedException e) {
             client.execute(RecallCalls.cancel(counted.recall()));

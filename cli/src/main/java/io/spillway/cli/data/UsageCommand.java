@@ -29,8 +29,8 @@ public final class UsageCommand extends ClientCommand {
         try (AdminClient client = appliance.connect()) {
             if (recount) {
                 answer.print(client, AccountCalls.recount(), wrong -> wrong.length == 0
-                        ? "all figures are right\n"
-                        : "these figures were wrong by so much, and are corrected\n" + table(List.of(wrong)));
+                        ? "all totals are correct\n"
+                        : "these totals were wrong by the amounts shown, and are now corrected\n" + table(List.of(wrong)));
             } else {
                 answer.print(client, AccountCalls.usage(), UsageCommand::text);
             }
@@ -38,7 +38,7 @@ public final class UsageCommand extends ClientCommand {
         return ExitCode.DONE;
     }
 
-    /** The buckets, and behind them the accounts. */
+    /** Formats the table of buckets, followed by the table of accounts. */
     private static String text(UsageAnswer[] buckets) {
         return buckets.length == 0
                 ? "no buckets yet\n"

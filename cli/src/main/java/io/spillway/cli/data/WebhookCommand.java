@@ -30,15 +30,15 @@ import picocli.CommandLine.Parameters;
 public final class WebhookCommand extends ConsoleCommand {
     @Command(name = "add", description = {
             "Adds a webhook for the buckets of one account. Run it again to change the URL or token.",
-            "Private addresses are refused without --inside, even if a host name resolves to one later."}, footer = {
+            "Private addresses are refused without --allow-private, even if a host name resolves to one later."}, footer = {
                     "%nExamples:", "  spillway webhook add photos https://hooks.example.com/photos --token-file token",
-                    "  spillway webhook add indexer http://10.0.0.7:8080/events --inside --account research"})
+                    "  spillway webhook add indexer http://10.0.0.7:8080/events --allow-private --account research"})
     int add(@Parameters(paramLabel = "NAME", description = "1 to 63 letters, digits, - and _") String name,
             @Parameters(paramLabel = "URL", description = "The URL that receives events by POST.") String url,
             @Option(names = "--token-file", paramLabel = "FILE", description = "A file with a token, which each event carries as \"Authorization: Bearer TOKEN\". It is read"
                     + " once and stored encrypted.") @Nullable Path token,
             @Option(names = "--account", paramLabel = "NAME", defaultValue = "default", description = "The account whose buckets may use it (default: default). '*' is all accounts.") String account,
-            @Option(names = "--inside", description = "Allow a private or loopback address.") boolean inside,
+            @Option(names = "--allow-private", description = "Allow a private or loopback address.") boolean inside,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, Object> webhook = new HashMap<>(
                 Map.of("name", name, "account", account, "url", url, "inside", inside));
@@ -46,8 +46,8 @@ public final class WebhookCommand extends ConsoleCommand {
             webhook.put("token", read(token));
         }
         return answer.show(appliance, WebhookCalls.add(webhook),
-                added -> "webhook " + added.name() + " is there; try it with: spillway webhook test " + added.name()
-                        + "\nrules of buckets name it " + added.arn() + "\n");
+                added -> "webhook " + added.name() + " is saved; test it with: spillway webhook test " + added.name()
+                        + "\nits ARN for bucket notifications is " + added.arn() + "\n");
     }
 
     private String read(Path file) {
@@ -76,7 +76,7 @@ public final class WebhookCommand extends ConsoleCommand {
         try (AdminClient client = appliance.connect()) {
             client.execute(WebhookCalls.test(name));
         }
-        out().println("webhook " + name + " took a test event");
+        out().println("webhook " + name + " accepted a test event");
         out().flush();
         return ExitCode.DONE;
     }
@@ -116,7 +116,7 @@ public final class WebhookCommand extends ConsoleCommand {
 
     private static String text(FailureAnswer[] failures) {
         if (failures.length == 0) {
-            return "it has missed nothing\n";
+            return "no events were dropped\n";
         }
         TextTable table = new TextTable("TIME", "BUCKET", "EVENT", "REASON");
         for (FailureAnswer failure : failures) {

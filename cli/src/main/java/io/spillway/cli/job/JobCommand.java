@@ -30,7 +30,9 @@ import picocli.CommandLine.TypeConversionException;
 public final class JobCommand extends ConsoleCommand {
     private static final String JOB = "The job, as \"spillway job list\" shows it.";
 
-    /** Makes it two polls a second, since some jobs count their buckets for each. */
+    /**
+     * This assumed remaining time limits polling to twice a second, because some jobs count their buckets at each poll.
+     */
     private static final Duration POLL_AS_IF_LEFT = Duration.ofSeconds(10);
 
     @Command(description = "Lists the open jobs and the last finished ones.", footer = {"%nExamples:",

@@ -27,7 +27,7 @@ final class JobReport {
         return table.toString();
     }
 
-    /** One line. */
+    /** Formats a job's progress as one line. */
     static String progress(BackgroundJobAnswer job) {
         return joined(Stream.of(job.outcome(), job.progress(), transfers(job), problem(job)));
     }

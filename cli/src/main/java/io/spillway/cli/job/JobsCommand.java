@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         "\"encrypt\" encrypts existing objects, if encryption.existing is set."}, synopsisSubcommandLabel = "[pause | resume | pace]", footer = {
                 "%nExamples:", "  spillway jobs", "  spillway jobs pause repair", "  spillway jobs pace repair 20MiB"})
 public final class JobsCommand extends ClientCommand {
-    /** Enough to tell nodes apart. */
+    /** This many characters are enough to distinguish node IDs. */
     private static final int ID = 8;
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm")
             .withZone(ZoneId.systemDefault());

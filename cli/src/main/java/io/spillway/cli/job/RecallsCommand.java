@@ -62,7 +62,7 @@ public final class RecallsCommand extends ConsoleCommand {
 
     public static String text(List<RecallJobAnswer> recalls) {
         if (recalls.isEmpty()) {
-            return "no recall of many objects is known%n".formatted();
+            return "no bulk recalls%n".formatted();
         }
         TextTable table = new TextTable("RECALL", "STATE", "OBJECTS", "BYTES", "PENDING", "WHAT");
         recalls.forEach(recall -> table.add(recall.recall(), recall.state(), recall.objects(),
@@ -73,7 +73,6 @@ public final class RecallsCommand extends ConsoleCommand {
         return text.toString();
     }
 
-    /** Which objects it brings back. */
     private static String what(RecallJobAnswer recall) {
         return (recall.bucket() == null ? "all buckets" : recall.bucket())
                 + (recall.prefix().isEmpty() ? "" : ", " + recall.prefix() + "...")

@@ -18,7 +18,7 @@ import io.spillway.cluster.api.text.Plural;
 
 /** Imports and exports as the command line prints them. */
 public final class TransferText {
-    /** Names of each kind in a report; {@code spillway job findings} has the rest. */
+    /** A report lists this many names per kind; {@code spillway job findings} lists the rest. */
     private static final int EXAMPLES = 5;
 
     private TransferText() {}
@@ -50,14 +50,14 @@ public final class TransferText {
         return text.toString();
     }
 
-    /** What will not be carried over, without names. */
+    /** Summarizes what the transfer will not preserve, as counts without names. */
     public static String caveats(TransferAnswer job) {
         return job.findings().stream().filter(FindingCount::caveat)
                 .map(count -> "Note: %s (%,d)%n".formatted(count.outcome(), count.count()))
                 .collect(Collectors.joining());
     }
 
-    /** One line. */
+    /** Formats a transfer's progress as one line. */
     static String progress(TransferAnswer job) {
         Plan plan = job.plan();
         Report report = job.report();
@@ -99,7 +99,7 @@ public final class TransferText {
         return text.toString();
     }
 
-    /** Why a job is not done. */
+    /** Explains why a transfer has not completed. */
     public static String failure(TransferAnswer job) {
         String problem = job.problem() == null ? "" : ": " + job.problem();
         if (job.isOver()) {
@@ -123,7 +123,7 @@ public final class TransferText {
         return text.toString();
     }
 
-    /** One line for each. */
+    /** Formats the findings, one per line. */
     public static String findings(List<FindingAnswer> findings) {
         return findings.stream().map(finding -> "%-14s %s%n".formatted(finding.kind(), named(finding)))
                 .collect(Collectors.joining());

@@ -91,7 +91,7 @@ public final class TransferWatch implements AutoCloseable {
             client.close();
             client = next;
         } catch (UnreachableException _) {
-            // It is still down, which the next poll finds too.
+            // The appliance is still down; the next poll retries.
         }
     }
 

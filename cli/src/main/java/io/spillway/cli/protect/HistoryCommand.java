@@ -31,7 +31,7 @@ public final class HistoryCommand extends ConsoleCommand {
     @Command(description = "Counts overwrites and deletes by period and access key.", footer = {"%nExample:",
             "  spillway bucket history activity photos --since 7d --step 6h"})
     int activity(@Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
-            @Option(names = "--since", paramLabel = "TIME", defaultValue = "1d", converter = MomentConverter.class, description = "From when on (default: ${DEFAULT-VALUE} ago).") Instant since,
+            @Option(names = "--since", paramLabel = "TIME", defaultValue = "1d", converter = MomentConverter.class, description = "The start time (default: ${DEFAULT-VALUE} ago).") Instant since,
             @Option(names = "--step", paramLabel = "DURATION", defaultValue = "10m", description = "The length of a period (default: ${DEFAULT-VALUE}).") String step,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, ProtectionCalls.activity(bucket, Map.of("from", since.toString(), "step", step)),
@@ -78,7 +78,7 @@ public final class HistoryCommand extends ConsoleCommand {
                 PrintableWriter.line(entry.key()));
     }
 
-    @Command(description = {"Ends the alarm about a wave of overwrites or deletes that were meant.",
+    @Command(description = {"Clears the alarm about an intended wave of overwrites or deletes.",
             "The history stays, so the bucket can still be rolled back."}, footer = {"%nExample:",
                     "  spillway bucket history dismiss photos"})
     int dismiss(@Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
@@ -101,7 +101,7 @@ public final class HistoryCommand extends ConsoleCommand {
         try (AdminClient client = appliance.connect()) {
             ProtectionAnswer.History history = client.call(ProtectionCalls.show(bucket)).history();
             confirmation.require("All that clients overwrote or deleted in " + bucket + " before " + before
-                    + " will be destroyed for good."
+                    + " will be destroyed permanently."
                     + (history == null
                             ? ""
                             : " The whole history holds " + ProtectionCommand.amount(history.kept()) + "."));

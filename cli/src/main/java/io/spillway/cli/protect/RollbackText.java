@@ -12,7 +12,7 @@ import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.text.PrintableWriter;
 
-/** The plan and the result of a rollback, for people. */
+/** Formats the plan and the result of a rollback. */
 final class RollbackText {
     private RollbackText() {}
 
@@ -35,8 +35,7 @@ final class RollbackText {
         }
         if (job.byVersions()) {
             text.append(Paragraph
-                    .of("No history reaches that far, so this goes by the bucket's versions. It cannot see versions"
-                            + " that were deleted for good, or changes of tags; an even older version may then become current."));
+                    .of("No history reaches that far, so this uses the bucket's versions. It cannot see versions that were permanently deleted, or changes of tags; an even older version may then become current."));
         }
         return text.toString();
     }

@@ -2,21 +2,24 @@ package io.spillway.cli.text;
 
 import java.util.stream.Collectors;
 
-/** Text in lines that fit a terminal of 80 columns. */
+/** Wraps text for a terminal of 80 columns. */
 public final class Paragraph {
     static final int WIDTH = 80;
     private static final String INDENT = "  ";
 
     private Paragraph() {}
 
-    /** The same text, in which each line that is too long is broken. */
+    /** Wraps each line of the text that is too long. */
     public static String fitted(String text) {
         return text.lines().allMatch(Paragraph::fits)
                 ? text
                 : text.lines().map(Paragraph::fittedLine).collect(Collectors.joining());
     }
 
-    /** Whether a line stays whole: also a command, or one with the path of a file, which people copy and programs look for. */
+    /**
+     * Returns whether a line stays unwrapped. Commands and lines with file paths always do, because people copy them
+     * and scripts search for them.
+     */
     public static boolean fits(String line) {
         return line.length() <= WIDTH || line.startsWith("  spillway ") || line.startsWith("/")
                 || line.contains(" /") || line.contains(" '/");
@@ -32,7 +35,7 @@ public final class Paragraph {
         return of("", INDENT, text);
     }
 
-    /** The same behind a mark, below which the later lines begin. */
+    /** Wraps text after a prefix, and indents later lines by the prefix's width. */
     public static String of(String mark, String text) {
         return of(mark, " ".repeat(mark.length()), text);
     }

@@ -6,12 +6,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Says how far a long command is: on a terminal in one line that changes, elsewhere in a plain line now and then. It goes
- * to the error stream, so that the answer can be piped.
+ * Shows a command's progress as one updating line on a terminal, and as occasional lines elsewhere. It writes to
+ * standard error, so that the output can be piped.
  */
 public final class Progress implements AutoCloseable {
     private static final Duration PLAIN_EVERY = Duration.ofSeconds(15);
-    /** What is over before is not worth a line in a log. */
+    /** A command that finishes sooner logs no progress. */
     private static final Duration PLAIN_FIRST = Duration.ofSeconds(3);
 
     private final PrintWriter err;
@@ -28,7 +28,7 @@ public final class Progress implements AutoCloseable {
         this.terminal = terminal;
     }
 
-    /** Says it, unless it was just said. Of several lines, a terminal shows the last, and a log gets all as one. */
+    /** Shows the text if it has changed. A terminal shows only its last line; a log gets all lines joined. */
     public void say(String lines) {
         String text = terminal ? lines.substring(lines.lastIndexOf('\n') + 1) : lines.replace("\n", "; ");
         if (text.equals(shown)) {

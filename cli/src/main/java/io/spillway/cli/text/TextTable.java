@@ -7,8 +7,8 @@ import java.util.stream.IntStream;
 import io.spillway.cluster.api.text.PrintableWriter;
 
 /**
- * Rows in columns as wide as their widest cell; numbers to the right, and columns without a cell left out. Columns that do
- * not fit a terminal of 80 go on below, indented.
+ * A text table that right-aligns numbers and omits empty columns. Columns beyond 80 characters continue on an indented
+ * line.
  */
 public final class TextTable {
     private static final String GAP = "  ";
@@ -44,7 +44,7 @@ public final class TextTable {
         return text.toString();
     }
 
-    /** Which columns stand in each line of a row. */
+    /** Returns the column indexes for each output line of a row. */
     private List<List<Integer>> lines() {
         List<List<Integer>> lines = new ArrayList<>(List.of(new ArrayList<>()));
         int used = 0;

@@ -23,7 +23,7 @@ import static io.spillway.cluster.api.text.Plural.count;
         "It also checks that the target has all that a restore needs, and repairs backups and copies of keys."}, footer = {
                 "%nExamples:", "  spillway backup create --to archive"})
 public final class BackupCommand extends ClientCommand {
-    /** The appliance ends every backup, also one of a target that does not answer. */
+    /** The timeout is nominal, because the appliance ends every backup, even if the target is unreachable. */
     private static final Duration LONGEST = Duration.ofDays(30);
 
     @Option(names = "--to", required = true, paramLabel = "TARGET", description = "The target.")
@@ -37,7 +37,7 @@ public final class BackupCommand extends ClientCommand {
             BackupAnswer result = Waiting.until(now -> !now.state().equals("running"),
                     System.nanoTime() + LONGEST.toNanos(), begun,
                     () -> client.call(TargetCalls.backup(begun.backup())),
-                    now -> "%,d buckets are sent, %,d had not changed, %s so far".formatted(now.sent(), now.unchanged(),
+                    now -> "%,d buckets sent, %,d unchanged, %s so far".formatted(now.sent(), now.unchanged(),
                             new DataSize(now.bytes())),
                     watch, err());
             answer.print(AdminClient.write(result), () -> text(result) + watch.summary());

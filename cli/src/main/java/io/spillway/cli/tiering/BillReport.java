@@ -21,7 +21,7 @@ import io.spillway.cluster.api.text.Plural;
 import io.spillway.policy.price.Money;
 import org.jspecify.annotations.Nullable;
 
-/** A bill for people: in a terminal, or as one page that needs nothing else. */
+/** Formats a cost estimate as terminal text or as a self-contained HTML page. */
 public record BillReport(BillAnswer bill) {
     private static final DateTimeFormatter MONTH = DateTimeFormatter.ofPattern("d MMM yyyy", Locale.ENGLISH)
             .withZone(ZoneOffset.UTC);
@@ -75,7 +75,7 @@ public record BillReport(BillAnswer bill) {
         return lines.size() < 2 ? lines : Stream.concat(lines.stream(), Stream.of(bill.total())).toList();
     }
 
-    /** A sentence, and what it assumes. */
+    /** One statement of the estimate, with its assumptions. */
     record Figure(String sentence, List<String> caveats) {
         static Figure finish(@Nullable Instant at, List<Caveat> all) {
             return new Figure(at == null ? "" : "What is due now has moved by " + MONTH.format(at) + ".",
@@ -155,7 +155,7 @@ public record BillReport(BillAnswer bill) {
             return "";
         }
         return !isPriced(total)
-                ? " Whether moving pays cannot be told, since a price is not known."
+                ? " The break-even point is unknown, because a price is missing."
                 : " Staying where they are would cost the same objects %s; %s.".formatted(amount(total, sum(total
                         .staying())), total.paysAfter() == null
                                 ? "moving all of them does not pay within ten years"
@@ -245,7 +245,7 @@ public record BillReport(BillAnswer bill) {
                 .formatted(figures().stream().map(Figure::html).collect(Collectors.joining("\n")), rules,
                         comparisonHtml(), escaped(bill.currency()), bars, traps.isEmpty()
                                 ? ""
-                                : "<h2>What to know before</h2>\n<ul>\n" + traps + "\n</ul>",
+                                : "<h2>Warnings</h2>\n<ul>\n" + traps + "\n</ul>",
                         escaped(source()));
     }
 

@@ -34,7 +34,7 @@ public final class DetachCommand extends ConsoleCommand implements Callable<Inte
         try (AdminClient client = appliance.connect()) {
             confirmation.require("This appliance then tiers, protects and backs up nothing until it has a new target.");
             answer.print(client, TargetCalls.detach(), detached -> Stream.of(detached)
-                    .map(target -> "target %s is only read from here%n".formatted(target.name())
+                    .map(target -> "target %s is read-only here%n".formatted(target.name())
                             + target.details().stream().filter(line -> line.startsWith("warning: "))
                                     .map(Paragraph::of).collect(Collectors.joining()))
                     .collect(Collectors.joining())

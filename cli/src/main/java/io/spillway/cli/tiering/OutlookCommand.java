@@ -35,11 +35,11 @@ public final class OutlookCommand extends ClientCommand {
             Waiting.Question<BillAnswer> question = () -> client.call(PolicyCalls.outlook());
             BillAnswer bill = Waiting.until(now -> !now.state().equals("running"),
                     System.nanoTime() + LONGEST.toNanos(),
-                    question.ask(), question, now -> "looked at %,d objects".formatted(now.looked()),
+                    question.ask(), question, now -> "scanned %,d objects".formatted(now.looked()),
                     err());
             if (!bill.state().equals("done")) {
-                throw new RefusedException("the outlook is not there: " + (bill.problem() == null
-                        ? "it was not made within " + LONGEST.toHours() + " hour"
+                throw new RefusedException("the forecast is unavailable: " + (bill.problem() == null
+                        ? "it did not finish within " + LONGEST.toHours() + " hour"
                         : bill.problem()));
             }
             answer.print(AdminClient.write(bill), () -> text(bill));

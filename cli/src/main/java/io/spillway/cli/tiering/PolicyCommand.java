@@ -78,19 +78,19 @@ public final class PolicyCommand extends ConsoleCommand {
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             PlanAnswer plan = change(client, Map.of("remove", name), confirmation, answer);
-            answer.print(AdminClient.write(plan), () -> "policy " + name + " has ended\n");
+            answer.print(AdminClient.write(plan), () -> "policy " + name + " is deleted\n");
             return ExitCode.DONE;
         }
     }
 
-    /** Shows a change, asks, and has it done as it was shown. */
+    /** Shows the plan of a change, asks for confirmation, and applies exactly that plan. */
     private PlanAnswer change(AdminClient client, Map<String, Object> change, Confirmation confirmation,
             AnswerOptions answer) throws UnreachableException, RefusedException, InterruptedException {
         PlanAnswer plan = PolicyPlanCommand.complete(client, change, err());
         answer.preface(PolicyPlanCommand.text(plan, plan.examples()));
         confirmation.require(plan.next() == null
-                ? "Policy " + plan.policy() + " ends."
-                : "Policy " + plan.policy() + ", version " + plan.next() + ", comes in force."
+                ? "Policy " + plan.policy() + " will be removed."
+                : "Policy " + plan.policy() + ", version " + plan.next() + ", will take effect."
                         + plan.irreversible().map(" "::concat).orElse(""));
         client.execute(PolicyCalls.applyConfirmed(plan));
         return plan;
@@ -142,12 +142,11 @@ public final class PolicyCommand extends ConsoleCommand {
         return run == null ? "none yet" : run.state() + ", " + minute(run.asked());
     }
 
-    /** For tables, which are to fit a terminal. */
+    /** Formats a time to the minute, so that tables fit a terminal. */
     private static String minute(@Nullable Instant instant) {
         return instant == null ? "-" : MINUTE.format(instant);
     }
 
-    /** To the second: people read it. */
     private static String time(@Nullable Instant instant) {
         return instant == null ? "-" : instant.truncatedTo(ChronoUnit.SECONDS).toString();
     }
@@ -251,7 +250,7 @@ public final class PolicyCommand extends ConsoleCommand {
         if (runs.length == 0) {
             return "no run yet\n";
         }
-        TextTable table = new TextTable("RUN", "BY", "DUE", "AS OF", "STATE", "LOOKED AT", "PLANNED");
+        TextTable table = new TextTable("RUN", "BY", "DUE", "AS OF", "STATE", "SCANNED", "PLANNED");
         StringBuilder problems = new StringBuilder();
         for (RunAnswer run : runs) {
             String due = minute(run.asked());
@@ -269,16 +268,16 @@ public final class PolicyCommand extends ConsoleCommand {
         if (policy.startsWith(LIFECYCLES + ":")) {
             throw new RefusedException("the lifecycle rules of bucket " + policy.substring(LIFECYCLES.length() + 1)
                     + " run with those of all other buckets, by: spillway policy run " + LIFECYCLES
-                    + ". What they do shows: spillway policy lifecycles");
+                    + ". To list them: spillway policy lifecycles");
         }
-        // Whatever else was typed is no policy's name, and would lead to another route.
+        // An invalid name in the URL could select a different API route.
         if (!policy.matches(NamespaceName.PREFIX + "[a-z0-9][a-z0-9-]{0,62}")) {
-            throw new RefusedException("\"" + policy + "\" is no policy's name; spillway policy list shows them");
+            throw new RefusedException("\"" + policy + "\" is not a policy name; spillway policy list shows them");
         }
         return policy;
     }
 
-    /** The file that a policy stands in. */
+    /** The path and text of a policy file. */
     public record PolicyFile(Path path, String text) {
         public static PolicyFile read(Path path) throws RefusedException {
             return new PolicyFile(path, readText(path, "policy file"));

@@ -33,7 +33,7 @@ public final class PolicyConvertCommand extends ClientCommand {
         try (AdminClient client = appliance.connect()) {
             String answered = client.json(PolicyCalls.convert(xml, name, buckets));
             String policy = AdminClient.read(answered, PolicyAnswer.Written.class).text();
-            // Not fitted to the terminal: a broken comment is no YAML, and a broken prefix is another one.
+            // The output is not wrapped, because wrapping would break YAML comments and change prefixes.
             out().print(answer.json() ? answered + "\n" : policy);
             out().flush();
             return ExitCode.DONE;

@@ -69,14 +69,14 @@ public final class PolicyPlanCommand extends ClientCommand {
         }
     }
 
-    /** Has a change planned and waits for the end of it. */
+    /** Starts planning a policy change, and waits for the plan. */
     public static PlanAnswer complete(AdminClient client, Map<String, Object> change, PrintWriter err)
             throws UnreachableException, RefusedException, InterruptedException {
         PlanAnswer begun = client.call(PolicyCalls.startPlan(change));
         PlanAnswer plan = Waiting.until(now -> !now.state().equals("running"), System.nanoTime() + LONGEST.toNanos(),
                 begun,
                 () -> client.call(PolicyCalls.plan(begun.plan())),
-                now -> "looked at %,d objects".formatted(now.looked()), err);
+                now -> "scanned %,d objects".formatted(now.looked()), err);
         if (plan.state().equals("running")) {
             throw new RefusedException("the plan did not end within " + LONGEST.toHours() + " hours; is a disk slow?");
         }
@@ -115,7 +115,7 @@ public final class PolicyPlanCommand extends ClientCommand {
             text.append("policy %s: this text is in force already, as version %d%n".formatted(plan.policy(),
                     plan.next()));
         } else if (plan.next() == null) {
-            text.append("policy %s, version %d, would end%n".formatted(plan.policy(), plan.version()));
+            text.append("policy %s, version %d, would be removed%n".formatted(plan.policy(), plan.version()));
         } else if (plan.version() == null) {
             text.append("policy %s is new; it would run %s%n".formatted(plan.policy(), plan.runs()));
         } else {
@@ -145,7 +145,7 @@ public final class PolicyPlanCommand extends ClientCommand {
                     new DataSize(plan.holdsEnding().bytes())));
         }
         if (plan.movesEnding().objects() > 0) {
-            text.append("%n%,d moves under way (%s) are given up%n".formatted(plan.movesEnding().objects(),
+            text.append("%n%,d moves in progress (%s) are abandoned%n".formatted(plan.movesEnding().objects(),
                     new DataSize(plan.movesEnding().bytes())));
         }
         if (!examples.isEmpty()) {
@@ -168,14 +168,14 @@ public final class PolicyPlanCommand extends ClientCommand {
                         names.size() > NAMES ? " and " + (names.size() - NAMES) + " more" : "");
     }
 
-    /** Has the appliance make a bill, and waits for it. */
+    /** Starts a cost estimate on the appliance, and waits for it. */
     public static BillAnswer simulate(AdminClient client, Map<String, Object> question, PrintWriter err)
             throws UnreachableException, RefusedException, InterruptedException {
         BillAnswer begun = client.call(PolicyCalls.startSimulation(question));
         BillAnswer bill = Waiting.until(now -> !now.state().equals("running"), System.nanoTime() + LONGEST
                 .toNanos(), begun,
                 () -> client.call(PolicyCalls.simulation(Objects.requireNonNull(begun.simulation()))),
-                now -> "looked at %,d objects".formatted(now.looked()), err);
+                now -> "scanned %,d objects".formatted(now.looked()), err);
         if (!bill.state().equals("done")) {
             throw new RefusedException(bill.problem() == null
                     ? "the cost estimate did not finish within " + LONGEST.toHours() + " hours; is a disk slow?"

@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "rollback", description = {"Puts an earlier version of a policy in force again.",
+@Command(name = "rollback", description = {"Reactivates an earlier version of a policy.",
         "It first shows the plan, and the price of bringing back what later versions have moved and that version would keep local."}, footer = {
                 "%nExamples:", "  spillway policy rollback archive --plan",
                 "  spillway policy rollback archive --to 3 --recall"})
@@ -35,7 +35,7 @@ public final class PolicyRollbackCommand extends ClientCommand {
     @Option(names = "--to", paramLabel = "VERSION", description = "One of the last 50 versions (default: the one before the active one).")
     private Optional<Long> to = Optional.empty();
 
-    @Option(names = "--recall", description = "Also bring those objects back.")
+    @Option(names = "--recall", description = "Also recall those objects.")
     private boolean recall;
 
     @Option(names = "--plan", description = "Only show the plan and the price.")
@@ -61,7 +61,7 @@ public final class PolicyRollbackCommand extends ClientCommand {
             }
             answer.preface(shown);
             confirmation.require("Policy " + name + " gets the text of version " + earlier.version()
-                    + (recall && back.objects() > 0 ? ", and the recall is paid for." : ".")
+                    + (recall && back.objects() > 0 ? ", and the provider charges for the recall." : ".")
                     + plan.irreversible().map(" "::concat).orElse(""));
             client.execute(PolicyCalls.applyConfirmed(plan));
             // Counted again, since the later version went on moving objects until now.
@@ -80,7 +80,11 @@ public final class PolicyRollbackCommand extends ClientCommand {
         }
     }
 
-    /** @param versions newest first */
+    /**
+     * Selects the version to roll back to.
+     *
+     * @param versions the policy's versions, newest first
+     */
     private PolicyAnswer.Version choose(List<PolicyAnswer.Version> versions) throws RefusedException {
         if (versions.size() == 1) {
             throw new RefusedException(

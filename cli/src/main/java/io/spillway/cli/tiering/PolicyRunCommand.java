@@ -73,7 +73,7 @@ public final class PolicyRunCommand extends ClientCommand {
         }
     }
 
-    /** Answers the JSON of the run, as it came. */
+    /** Runs a policy file once, and returns the run's unmodified JSON. */
     private String runFile(AdminClient client) throws UnreachableException, RefusedException, InterruptedException {
         PrintWriter err = err();
         long end = waiting.end();
@@ -83,7 +83,7 @@ public final class PolicyRunCommand extends ClientCommand {
         Heard begun = Heard.of(client.json(PolicyCalls.startOneOffRun(request)));
         Heard over = Waiting.until(now -> !now.run().state().equals("running"), end, begun,
                 () -> Heard.of(client.json(PolicyCalls.oneOffRun(begun.run().run()))),
-                now -> "looked at " + Plural.count(now.run().objects(), "object"), err);
+                now -> "scanned " + Plural.count(now.run().objects(), "object"), err);
         return waiting.wanted() && !dryRun && over.run().state().equals("done")
                 ? Waiting.until(now -> Boolean.TRUE.equals(now.run().settled()), end, over,
                         () -> Heard.of(client.json(PolicyCalls.settleOneOffRun(begun.run().run(), PATIENCE_SECONDS))),
@@ -98,7 +98,7 @@ public final class PolicyRunCommand extends ClientCommand {
         }
     }
 
-    /** Waits until every object was looked at, and if wished until no move is open and every release due is done. */
+    /** Runs the policy and waits for its scan. With --wait, also waits for all moves and due releases. */
     private RunAnswer run(AdminClient client) throws UnreachableException, RefusedException, InterruptedException {
         PrintWriter err = err();
         long end = waiting.end();
@@ -110,8 +110,8 @@ public final class PolicyRunCommand extends ClientCommand {
         RunAnswer run = Waiting.until(now -> !now.isOpen(), end, asked.run(),
                 () -> client.call(PolicyCalls.run(PolicyCommand.validName(name), asked.run().run())),
                 now -> now.state().equals("waiting")
-                        ? "waits for other runs to end"
-                        : "looked at %s in %s".formatted(Plural.count(now.looked(), "object"),
+                        ? "waiting for other runs to finish"
+                        : "scanned %s in %s".formatted(Plural.count(now.looked(), "object"),
                                 Plural.count(now.containers(), "bucket")),
                 err);
         return waiting.wanted() && run.state().equals("done")
@@ -155,8 +155,7 @@ public final class PolicyRunCommand extends ClientCommand {
                         ? "%s in %s, %d stay"
                                 .formatted(Plural.count(run.objects(), "object"),
                                         Plural.count(run.containers(), "bucket"), run.staying())
-                        : ("looked at %d of %s in %s; the others have not changed or become due since the last"
-                                + " run. Of those looked at, %d stay")
+                        : ("scanned %d of %s in %s; the others have not changed or become due since the last run. Of those scanned, %d stay")
                                 .formatted(run.looked(), Plural.count(run.objects(), "object"),
                                         Plural.count(run.containers(), "bucket"), run.staying()))))
                 .append('\n');
@@ -165,14 +164,14 @@ public final class PolicyRunCommand extends ClientCommand {
         run.rules().forEach(rule -> text.append(Paragraph.of(fate(rule))));
         if (givenUp(run) > 0) {
             text.append(
-                    "%d moves of this run were given up; spillway object explain tells why%n".formatted(givenUp(run)));
+                    "%d moves of this run were abandoned; spillway object explain shows why%n".formatted(givenUp(run)));
         }
         run.waitsFor().forEach(reason -> text.append("waits: ").append(reason).append('\n'));
         run.problems().forEach(problem -> text.append("problem: ").append(problem).append('\n'));
         return text.toString();
     }
 
-    /** What a rule does, and what became of the objects. */
+    /** Describes a rule's action and its outcome for the matched objects. */
     private static String fate(RunAnswer.Rule rule) {
         List<String> parts = new ArrayList<>();
         if (rule.action().startsWith("expire")) {

@@ -41,7 +41,7 @@ public final class PolicySuggestCommand extends ClientCommand {
     @Parameters(paramLabel = "BUCKET", description = "The bucket.")
     private String bucket = "";
 
-    @Option(names = "--target", paramLabel = "NAME", description = "Where objects go (default: the first target that is no archive).")
+    @Option(names = "--target", paramLabel = "NAME", description = "The destination target (default: the first that is not an archive).")
     private String target = "";
 
     @Option(names = "--choose", paramLabel = "eager|balanced|cautious", description = "The alternative to write (default: balanced).")

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
                 "%nExamples:",
                 "  spillway target audit archive", "  spillway target audit archive --json"})
 public final class TargetAuditCommand extends ClientCommand {
-    /** It ends by itself: at the end, or when its budget is used up. */
+    /** The timeout is nominal, because an audit ends when it is complete or its budget is used up. */
     private static final Duration LONGEST = Duration.ofDays(30);
 
     @Parameters(paramLabel = "NAME", description = "The target.")
@@ -40,7 +40,7 @@ public final class TargetAuditCommand extends ClientCommand {
             TargetAuditAnswer begun = client.call(TargetCalls.startAudit(target));
             TargetAuditAnswer audit = Waiting.until(now -> !now.state().equals("running"),
                     System.nanoTime() + LONGEST.toNanos(), begun, () -> find(client),
-                    now -> "%,d objects are looked at, %s read so far".formatted(now.objects(),
+                    now -> "%,d objects checked, %s read so far".formatted(now.objects(),
                             new DataSize(now.bytesRead())),
                     err());
             answer.print(AdminClient.write(audit), () -> text(audit));
@@ -52,7 +52,7 @@ public final class TargetAuditCommand extends ClientCommand {
         return Arrays.stream(client.call(TargetCalls.audits()))
                 .filter(audit -> NamespaceName.local(audit.target()).equals(NamespaceName.local(target))).findFirst()
                 .orElseThrow(() -> new RefusedException(
-                        "target " + target + " is not there, or only read from here; see: spillway target list"));
+                        "target " + target + " does not exist or is read-only here; see: spillway target list"));
     }
 
     private static String text(TargetAuditAnswer audit) {
@@ -72,7 +72,7 @@ public final class TargetAuditCommand extends ClientCommand {
                 .forEach(
                         trouble -> text.append("At least one is not lost yet: ").append(trouble.remedy()).append('\n'));
         if (!audit.troubles().isEmpty()) {
-            text.append("spillway object lost names your objects that are nowhere else\n");
+            text.append("spillway object lost lists the objects that have no other copy\n");
         }
         if (audit.movedAnew() > 0) {
             text.append(Paragraph
@@ -90,7 +90,7 @@ public final class TargetAuditCommand extends ClientCommand {
         stray(text, audit.refused(), "deleted here, and not removed by the target");
         return text.append(audit.problem() == null
                 ? ""
-                : Paragraph.of("the rest waits: " + audit.problem())).toString();
+                : Paragraph.of("the audit is incomplete: " + audit.problem())).toString();
     }
 
     private static void stray(StringBuilder text, Stray stray, String what) {

@@ -70,7 +70,7 @@ public final class TargetCommand extends ConsoleCommand {
         }
         accounts.ifPresent(names -> more.put("accounts", names));
         return answer.show(appliance, TargetCalls.add(target.request(name, more)), added -> readOnly
-                ? "target %s is %s, and is only read from here%n".formatted(added.name(), added.where())
+                ? "target %s is %s, and is read-only here%n".formatted(added.name(), added.where())
                 : "target %s is %s; its S3 storage class is %s; %sencryption is %s%n".formatted(
                         added.name(),
                         added.where(), added.storageClass(),
@@ -116,7 +116,7 @@ public final class TargetCommand extends ConsoleCommand {
             }
             if (!target.budget().isEmpty()) {
                 text.append(
-                        Paragraph.of("%s: used are %s%s".formatted(target.name(), String.join(", ", target.budget()),
+                        Paragraph.of("%s: budget used: %s%s".formatted(target.name(), String.join(", ", target.budget()),
                                 target.restsUntil() == null ? "" : "; no move begins before " + target.restsUntil())));
             }
         }
@@ -131,7 +131,7 @@ public final class TargetCommand extends ConsoleCommand {
 
     private static String packs(TargetAnswer target) {
         return target.packObjects() == 1
-                ? "each object travels alone"
+                ? "packing off"
                 : "packs of up to %s and %,d objects".formatted(new DataSize(target.packBytes()), target.packObjects());
     }
 
@@ -160,8 +160,8 @@ public final class TargetCommand extends ConsoleCommand {
         }
         given.put("name", name);
         return answer.show(appliance, TargetCalls.setRateLimit(given),
-                target -> "target %s is used %s%n".formatted(target.name(),
-                        target.pace() == null ? "as fast as it can be" : "with at most " + target.pace()));
+                target -> "target %s %s%n".formatted(target.name(),
+                        target.pace() == null ? "has no limits" : "is limited to " + target.pace()));
     }
 
     @Command(description = {
@@ -217,7 +217,7 @@ public final class TargetCommand extends ConsoleCommand {
                     answer.preface(plan(now));
                 }
             } else if (pause && now.state().equals("none")) {
-                throw new RefusedException("target " + name + " is not being emptied; begin with --to TARGET");
+                throw new RefusedException("target " + name + " is not being evacuated; begin with --to TARGET");
             }
             if (to.isPresent() || pause) {
                 now = client.call(TargetCalls.evacuate(name, to.orElse(String.valueOf(now.to())), pause));
@@ -231,7 +231,7 @@ public final class TargetCommand extends ConsoleCommand {
                     ? Waiting.until(then -> !then.state().equals("running") || then.needsOperator(), waiting.end(), now,
                             () -> client.call(TargetCalls.evacuation(name)),
                             then -> "%,d objects are left, %s%s".formatted(then.objects(), new DataSize(then.bytes()),
-                                    then.waits().isEmpty() ? "" : "; it waits: " + then.waits().getFirst()),
+                                    then.waits().isEmpty() ? "" : "; waiting: " + then.waits().getFirst()),
                             watch,
                             new PrintWriter(System.err, true, StandardCharsets.UTF_8))
                     : now;
@@ -243,7 +243,7 @@ public final class TargetCommand extends ConsoleCommand {
 
     private static String plan(EvacuationAnswer now) {
         return "This moves %s in %s, %s, from target %s to target %s: as many reads and uploads.%s This costs %s.%s%s%s"
-                .formatted(Plural.count(now.objects(), "object"), Plural.count(now.requests(), "remote one"),
+                .formatted(Plural.count(now.objects(), "object"), Plural.count(now.requests(), "remote object"),
                         new DataSize(now.bytes()), now.target(), now.to(),
                         now.archive() == null ? "" : restores(now.archive()),
                         now.cost() == null ? "what your provider charges for them; no prices are known" : now.cost(),
@@ -260,7 +260,7 @@ public final class TargetCommand extends ConsoleCommand {
     }
 
     private static String restores(EvacuationAnswer.Archive archive) {
-        return " An archive class has them: %,d restores are needed first, each of which takes %s.".formatted(
+        return " They are in an archive class: %,d restores are needed first, each of which takes %s.".formatted(
                 archive.restores(), archive.hours() == null ? "hours" : "up to " + archive.hours() + " hours");
     }
 
@@ -276,15 +276,15 @@ public final class TargetCommand extends ConsoleCommand {
         String left = "target %s holds %s, %s".formatted(now.target(), Plural.count(now.objects(), "object"),
                 new DataSize(now.bytes()));
         return Paragraph.of(switch (now.state()) {
-            case "none" -> left + ", and is not being emptied";
+            case "none" -> left + ", and is not being evacuated";
             case "done" ->
                 "nothing is read from target " + now.target()
                         + " any more. Its copies are deleted after the final verification and tier.garbage-grace; then"
                         + " remove it with: spillway target remove " + now.target();
             case "paused" -> left + "; the move to target " + now.to() + " is paused";
-            default -> left + ", and is being emptied into target " + now.to();
+            default -> left + ", and is being evacuated to target " + now.to();
         } + "." + rules(now))
-                + now.waits().stream().map(why -> Paragraph.of("it waits: ", why)).collect(Collectors.joining());
+                + now.waits().stream().map(why -> Paragraph.of("waiting: ", why)).collect(Collectors.joining());
     }
 
     @Command(name = "take-over", description = {
@@ -335,7 +335,7 @@ public final class TargetCommand extends ConsoleCommand {
         return ExitCode.DONE;
     }
 
-    /** How fast and how much the appliance may use a target. */
+    /** The options for a target's rate limits and budgets. */
     static final class PaceOptions {
         @Option(names = "--bandwidth", paramLabel = "RATE", description = "The limit for uploads and downloads combined, such as 20MiB/s, or none. Limits for time windows follow after commas.")
         private Optional<String> bandwidth = Optional.empty();
@@ -360,7 +360,7 @@ public final class TargetCommand extends ConsoleCommand {
         }
     }
 
-    /** A new recovery key, for people. */
+    /** Formats a new recovery key with instructions for storing it. */
     public static String recoveryKeyText(String key) {
         return "%n    %s%n%n".formatted(key)
                 + Paragraph.of(

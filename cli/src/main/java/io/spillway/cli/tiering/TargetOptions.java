@@ -18,9 +18,9 @@ import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** What a target is. */
+/** The options that define a target. */
 public final class TargetOptions {
-    /** More certificates than a target keeps. */
+    /** This limit exceeds the size of the certificates that a target can store. */
     private static final int MOST_CA_BYTES = 64 << 10;
 
     @Option(names = "--type", required = true, paramLabel = "TYPE", description = "directory, s3, b2, or azure.")
@@ -89,7 +89,7 @@ public final class TargetOptions {
         }
     }
 
-    /** The body of the request that adds it. */
+    /** Returns the body of the request that adds the target. */
     Map<String, Object> request(String name, Map<String, String> more) throws CredentialsException {
         Map<String, String> all = settings();
         all.putAll(more);

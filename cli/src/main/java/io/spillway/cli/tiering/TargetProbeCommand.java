@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
                 "  spillway target probe archive --line",
                 "  spillway target probe archive --full --report archive-report.txt"})
 public final class TargetProbeCommand extends ClientCommand {
-    /** Most steps are over sooner. */
+    /** Most probe steps finish within one poll interval. */
     private static final long POLL_MILLIS = 100;
 
     @Parameters(paramLabel = "NAME", description = "The target.")
@@ -116,7 +116,7 @@ public final class TargetProbeCommand extends ClientCommand {
     }
 
     private static String text(ProbeAnswer probe) {
-        TextTable abilities = new TextTable("ABILITY", "OF THIS TARGET");
+        TextTable abilities = new TextTable("CAPABILITY", "VALUE");
         probe.abilities().forEach(ability -> abilities.add(ability.ability(), ability.value()));
         StringBuilder text = new StringBuilder("\n").append(abilities).append('\n');
         for (ProbeAnswer.Step step : probe.steps()) {

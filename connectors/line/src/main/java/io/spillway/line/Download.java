@@ -137,7 +137,7 @@ public final class Download implements AutoCloseable {
         }
     }
 
-    /** False if this attempt was given up. */
+    /** Appends received bytes. Returns false if this attempt was superseded or cancelled. */
     private synchronized boolean append(byte[] bytes, int count) {
         if (!isWanted()) {
             return false;

@@ -26,22 +26,22 @@ public final class Lane {
     public static final int MAX_STREAMS = maxStreams(TransferMemory.NODE.capacity(),
             Runtime.getRuntime().availableProcessors());
 
-    /** So many share 2 MiB/s without a timeout. Only throttling takes the limit lower. */
+    /** This many requests can share 2 MiB/s without a timeout. Only throttling lowers the limit further. */
     private static final int FIRST = 4;
     private static final double GROW_BELOW = 1.5;
     private static final double SHRINK_ABOVE = 2.2;
-    /** A round trip counts as so many bytes, which makes small requests comparable. */
+    /** A round trip counts as this many bytes, which makes small requests comparable. */
     private static final long OVERHEAD = 256 << 10;
-    /** The bytes in flight arrive within this time, which is below the silence that connections tolerate. */
+    /** The bytes in flight must drain within this time, which is below the connections' idle timeout. */
     private static final double MAX_BACKLOG_SECONDS = 20;
-    /** The refusals of one burst halve the limit once. */
+    /** Throttling responses within this time halve the limit only once. */
     private static final long BURST = Duration.ofSeconds(1).toNanos();
     /** After throttling, the limit grows by one a round for this long. */
     private static final long CAUTION = Duration.ofSeconds(30).toNanos();
     private static final int STRAGGLER_FACTOR = 4;
     /** A shorter delay may be a pause of this process. */
     private static final long MIN_STRAGGLE = Duration.ofSeconds(2).toNanos();
-    /** Repeats are earned by finished requests, so a line that slows down as a whole does not carry everything twice. */
+    /** Successful requests earn straggler retries, so that a general slowdown does not send everything twice. */
     private static final double REPEATS_EARNED = 0.1;
     private static final double MAX_REPEATS = 3;
     private static final double DECAY = 0.9;
@@ -51,9 +51,9 @@ public final class Lane {
     private final int max;
     private final LongSupplier nanos;
     private final SingleStream singleStream;
-    /** Bounded by the callers' threads and buffers. */
+    /** The queue is bounded by the callers' threads and buffers. */
     private final Deque<Slot> queue = new ArrayDeque<>();
-    /** By the binary logarithm of a request's size. */
+    /** Transfer times, keyed by the binary logarithm of the request size. */
     private final Map<Integer, Cost> costs = new HashMap<>();
     private double limit = FIRST;
     private int running;
@@ -135,12 +135,15 @@ public final class Lane {
         }
     }
 
-    /** As {@link #take}, but a small request does not wait: markers and backups must not queue behind packs. */
+    /**
+     * Acquires a slot like {@link #take}, but a small request does not wait: markers and backups must not queue behind
+     * packs.
+     */
     public Slot takeIfLarge(long bytes) throws InterruptedIOException {
         return bytes < 4 * OVERHEAD ? takeNow(bytes) : take(bytes);
     }
 
-    /** Waits for the turn of a request of this size. */
+    /** Waits until a request of this size may start. */
     public Slot take(long bytes) throws InterruptedIOException {
         Slot slot = enqueue(bytes);
         try (var _ = Work.waitFor(Wait.QUEUE)) {
@@ -153,7 +156,7 @@ public final class Lane {
         }
     }
 
-    /** Counts a request that must not wait. */
+    /** Takes a slot immediately, even above the limit. */
     public Slot takeNow(long bytes) {
         Slot slot = enqueue(bytes);
         slot.hurry();
@@ -205,7 +208,7 @@ public final class Lane {
         repeats = Math.min(MAX_REPEATS, repeats + REPEATS_EARNED);
         Cost cost = costs.computeIfAbsent(sizeClass(bytes), _ -> new Cost());
         cost.recent += ((double) took / (bytes + OVERHEAD) - cost.recent) / Math.min(++cost.samples, 2 * FIRST);
-        // At the lowest limit, slowness is not of our making: the line has changed.
+        // At the lowest limit we cause no congestion, so a slowdown resets the baseline.
         cost.unloaded = cost.samples <= FIRST || limit <= FIRST && concurrency < FIRST + 1
                 ? cost.recent
                 : Math.min(cost.unloaded, cost.recent);

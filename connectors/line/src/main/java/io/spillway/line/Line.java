@@ -1,10 +1,10 @@
 package io.spillway.line;
 
 /**
- * The way to one remote service. Each direction fills up independently.
+ * The network link to one remote service, with independent concurrency limits.
  *
- * @param downloads of the appliance's own work, which a rate limit may slow
- * @param clients downloads that clients wait for; they never queue behind the others
+ * @param downloads background downloads, which may be rate-limited
+ * @param clients downloads for clients, which never queue behind background ones
  */
 public record Line(Lane uploads, Lane downloads, Lane clients) {
     /** The size of a connection pool that serves three full lanes, and leaves connections for single requests. */

@@ -14,7 +14,9 @@ public final class SingleStream {
 
     /** Public clouds answer more slowly than this, so their reads keep using the cache, which saves egress fees. */
     private static final long NEAR = Duration.ofMillis(10).toNanos();
-    /** The rate of ranges leaves out their verification and their copy to the cache, so this share is as good. */
+    /**
+     * The measured rate of range reads excludes verification and caching, so a stream at this fraction is just as fast.
+     */
     private static final double REQUIRED_SHARE = 0.75;
     /** A shorter delay may be a pause of this process. */
     private static final long MAX_LAG = Duration.ofSeconds(1).toNanos();

@@ -23,7 +23,10 @@ public final class TransferMemory {
         this.used = used;
     }
 
-    /** The same budget without its last quarter, which stays for clients however long a job holds its buffers. */
+    /**
+     * Returns a view of three quarters of the budget. The rest stays free for clients, however long a job holds its
+     * buffers.
+     */
     public TransferMemory forBulk() {
         return new TransferMemory(capacity * 3 / 4, used);
     }
@@ -34,7 +37,7 @@ public final class TransferMemory {
         return heap < 200 * MIB ? heap / 6 : Math.min(heap / 3, Math.max(80 * MIB, usable));
     }
 
-    /** Empty if the budget does not have that much left. */
+    /** Reserves memory, or returns empty if the budget has too little left. */
     public Optional<Lease> reserve(long bytes) {
         return reserve(bytes, capacity);
     }

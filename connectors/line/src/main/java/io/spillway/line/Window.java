@@ -9,7 +9,7 @@ public final class Window {
     public static final int MAX_RANGE = 4 << 20;
 
     private static final int MIN_RANGE = 1 << 20;
-    /** Ranges grow once the window holds so many. */
+    /** Ranges grow once the window holds this many of them. */
     private static final int RANGES = 12;
 
     private long bytes = MAX_RANGE;
@@ -38,7 +38,7 @@ public final class Window {
         return Math.min(memory.capacity() * 2 / 3, 2L * lane.limit() * MAX_RANGE);
     }
 
-    /** The reader had to wait for a range of this size. */
+    /** Grows the window after the reader had to wait for a range of this size. */
     public synchronized void grow(int range, long max) {
         bytes = Math.max(MAX_RANGE, Math.min(max, bytes + 2L * range));
         requestedSinceResize = 0;

@@ -1,5 +1,8 @@
-/** Moves bytes over a long line, where one connection is slow and a round trip is long. A {@link io.spillway.line.Lane} decides
- * how many requests run at once, and {@link io.spillway.line.TransferMemory} bounds their buffers. Nothing here knows a protocol. */
+/**
+ * Protocol-independent transfers over high-latency links. {@code Lane} adapts the number of concurrent requests,
+ * {@code TransferMemory} bounds their buffers, and {@code ParallelRead} joins concurrent range requests into one
+ * stream.
+ */
 @NullMarked
 package io.spillway.line;
 

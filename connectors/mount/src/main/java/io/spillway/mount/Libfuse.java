@@ -52,7 +52,7 @@ public final class Libfuse {
     };
 
     final FuseBuilder builder;
-    /** Whether it has {@code max_threads}, and with it a limit of ten. Both came with libfuse 3.12. */
+    /** Whether libfuse has the {@code max_threads} option, which defaults to ten. It came with libfuse 3.12. */
     final boolean limitsThreads;
     private final GetContext context;
     private final InvalidatePath invalidation;

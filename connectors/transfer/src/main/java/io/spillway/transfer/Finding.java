@@ -1,7 +1,7 @@
 package io.spillway.transfer;
 
 /**
- * Something that the report lists by name.
+ * A file or object that a transfer's report lists, with a problem or remark.
  *
  * @param name relative to the root of the transfer
  */
@@ -77,7 +77,7 @@ public record Finding(Kind kind, String name, String detail) {
             return compareTo(DIFFERENT) > 0;
         }
 
-        /** What these are, and what happens to them. */
+        /** Returns the report's description of this kind and how it is handled. */
         public String outcome() {
             return outcome;
         }

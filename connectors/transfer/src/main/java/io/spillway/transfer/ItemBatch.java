@@ -11,8 +11,8 @@ import io.spillway.transfer.Transfer.Item;
 import io.spillway.transfer.Transfer.Items;
 
 /**
- * Consecutive items that one worker handles as one item. The batch first does what is cheaper for many at once. Each
- * member then counts its result, and does alone whatever the batch has not done for it, so errors have one path.
+ * Consecutive items that one worker handles together. The batch first does the work that is cheaper in bulk. Each
+ * member then counts its result and does any remaining work individually, so errors have one path.
  */
 public abstract class ItemBatch implements Item {
     /** A larger item is a batch of its own. */
@@ -55,7 +55,7 @@ public abstract class ItemBatch implements Item {
         return members.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
-    /** Looks up what the destination has of the members. It is called first in every phase. */
+    /** Looks up the members at the destination. It is called first in every phase. */
     protected abstract void lookUp() throws ObjectStoreException;
 
     /** Copies the members that need no special treatment. It is not called for a batch of one. */

@@ -42,7 +42,7 @@ public final class PartsDigest {
         inPart = 0;
     }
 
-    /** To be called once. */
+    /** Returns the final digest, and must be called only once. */
     public byte[] finish() {
         if (partSizes.isEmpty()) {
             return part.finish();

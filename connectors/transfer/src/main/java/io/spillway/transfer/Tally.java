@@ -16,15 +16,15 @@ public final class Tally {
     private final Map<Finding.Kind, Long> found = new EnumMap<>(Finding.Kind.class);
     private final List<Finding> findings = new ArrayList<>();
 
-    /** The names are stored. */
+    /** The counters of a transfer. Their names are stored. */
     public enum Count {
         /** Everything at the source that can be copied. */
         TOTAL,
         /** Delete markers, which are part of {@link #TOTAL}. */
         MARKERS,
-        /** In a plan: absent at the destination. */
+        /** The plan found the item absent at the destination. */
         NEW,
-        /** In a plan: to be replaced or updated. */
+        /** The plan found that the item must be replaced or updated. */
         CHANGED,
         /** The destination has it already. */
         UNCHANGED, COPIED, IDENTICAL, DIFFERENT,
@@ -45,7 +45,7 @@ public final class Tally {
     }
 
     /**
-     * What a rule would do with an object as soon as it has arrived.
+     * What a policy rule would do with an object on arrival.
      *
      * @param target where the rule moves it; empty if the rule expires it
      */

@@ -6,11 +6,11 @@ import java.util.Optional;
 import io.spillway.cluster.api.object.ObjectStoreException;
 
 /**
- * One kind of copy between a bucket and something outside the appliance. A job lists the items three times: to plan, to copy, and
- * to compare. No method changes the source.
+ * One kind of copy between a bucket and something outside the appliance. A job lists the items three times: to plan, to
+ * copy, and to compare. No method changes the source.
  *
- * <p>Trouble with one item is a {@link Finding} in its tally. An exception means that the job as a whole cannot go on; the job
- * retries from its last checkpoint, so every step must be safe to repeat.
+ * <p>A problem with one item is a {@link Finding} in its tally. An exception means that the job cannot continue; it
+ * retries from its last checkpoint, so every step must be idempotent.
  */
 public interface Transfer extends AutoCloseable {
     /** Checks that the transfer can run, and changes nothing. Returns what the operator should know before it starts. */
@@ -37,7 +37,7 @@ public interface Transfer extends AutoCloseable {
         return List.of();
     }
 
-    /** What the operator should know about the items that this instance has planned. */
+    /** Returns notices for the operator about the items that this instance has planned. */
     default List<Notice> planned() {
         return List.of();
     }
@@ -47,7 +47,7 @@ public interface Transfer extends AutoCloseable {
         return false;
     }
 
-    /** Adds to a finished comparison what its items cannot tell. */
+    /** Adds results that belong to no item, such as extra objects, to a finished comparison. */
     void conclude(Tally compared) throws ObjectStoreException;
 
     @Override
@@ -65,7 +65,7 @@ public interface Transfer extends AutoCloseable {
         }
     }
 
-    /** Used by one thread. */
+    /** An iterator over the source's items, used by one thread. */
     interface Items {
         Optional<Item> next() throws TransferException, ObjectStoreException;
     }
@@ -75,7 +75,7 @@ public interface Transfer extends AutoCloseable {
         /** Relative to the root of the transfer. */
         String name();
 
-        /** Where the listing continues behind this item. */
+        /** Returns the position from which a listing resumes after this item. */
         default String cursor() {
             return name();
         }

@@ -1,6 +1,6 @@
 package io.spillway.transfer;
 
-/** A transfer cannot go on. The message names the cause and the remedy. */
+/** A transfer cannot continue. The message names the cause and the remedy. */
 public abstract sealed class TransferException extends Exception {
     private TransferException(String message) {
         super(message);

@@ -85,12 +85,12 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
                 && endpoint().equals(other.endpoint());
     }
 
-    /** Of an S3 source other than AWS. */
+    /** Returns the endpoint of an S3 source other than AWS. */
     public Optional<URI> endpoint() {
         return route instanceof Route.FromS3 s3 ? s3.endpoint() : Optional.empty();
     }
 
-    /** As the command line writes it. */
+    /** Returns the source in command-line notation. */
     public String source() {
         return switch (route) {
             case Route.FromFolder(Folder folder) -> folder.path();
@@ -99,12 +99,12 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
         };
     }
 
-    /** As the command line writes it. */
+    /** Returns the destination in command-line notation. */
     public String destination() {
         return route instanceof Route.ToFolder(Folder folder) ? folder.path() : path(bucket.value(), prefix);
     }
 
-    /** What the transfer waits for at the end that is not the bucket. */
+    /** Returns the wait category for I/O on the external source or destination. */
     public Wait outside() {
         return route instanceof Route.FromS3 ? Wait.LINE : Wait.FOLDER;
     }

@@ -1,6 +1,6 @@
 /**
- * Imports and exports: what an operator requests, the port that each kind of transfer implements, and how results are counted.
- * The subpackages implement the port for folders and S3 sources, and run it as a durable job.
+ * Imports and exports. {@code Transfer} is the port that folder and S3 transfers implement, {@code TransferJobs}
+ * schedules them as durable jobs, and {@code TransferRun} takes one through its plan, copy and comparison.
  */
 @NullMarked
 package io.spillway.transfer;

@@ -18,13 +18,13 @@ import io.spillway.cluster.directory.raft.ReplicatedLogSettings;
 import io.spillway.cluster.placement.StoragePolicies;
 
 /**
- * What a node is opened with.
+ * The configuration of a node's store.
  *
- * @param directory folder of the directory's log and files, in the data directory
- * @param volumes folders of the chunk volumes, which have been made; at least one
- * @param identity of the cluster and node that the volumes must belong to
- * @param accountLimits what an account may have that has no limit of its own; what is absent is not limited
- * @param member if this is one of several nodes
+ * @param directory the folder of the metadata log and files
+ * @param volumes the folders of the initialised volumes; at least one
+ * @param identity the cluster and node that must own the volumes
+ * @param accountLimits the default quotas; an absent limit means unlimited
+ * @param member empty on a standalone node
  */
 public record ClusterConfiguration(Path directory, List<Path> volumes, VolumeOwner identity, Storage storage,
         Services services, Profile profile, Map<Limit, Long> accountLimits, Optional<GroupMember> member) {
@@ -36,7 +36,7 @@ public record ClusterConfiguration(Path directory, List<Path> volumes, VolumeOwn
     }
 
     /**
-     * How bytes are kept.
+     * The storage settings.
      *
      * @param metachunkBytes {@code metachunk.size}; a multiple of 64 KiB, at most 64 MiB
      * @param inlineBytes {@code store.inline-max}: up to how many an object is kept in its container's file, 0 to 16 KiB
@@ -44,8 +44,8 @@ public record ClusterConfiguration(Path directory, List<Path> volumes, VolumeOwn
      * @param idleUploads {@code store.idle-uploads}: when a multipart upload that got no part is aborted; longer than a part takes
      * @param orphanAge how old a chunk file without a committed write is before it is swept; longer than any write
      * @param reserve bytes that chunks leave free on each volume's file system, and inline objects on the directory's
-     * @param keptChanges {@code store.kept-changes}: of all buckets, for followers that are behind
-     * @param longestRetention {@code store.longest-retention}: for how long a request can lock an object
+     * @param keptChanges {@code store.max-change-backlog}: of all buckets, for followers that are behind
+     * @param longestRetention {@code store.max-retention}: for how long a request can lock an object
      */
     public record Storage(StoragePolicies policies, int metachunkBytes, int inlineBytes, Duration garbageGrace,
             Duration idleUploads, Duration orphanAge, long reserve, long keptChanges, Duration longestRetention) {
@@ -67,7 +67,7 @@ public record ClusterConfiguration(Path directory, List<Path> volumes, VolumeOwn
     }
 
     /**
-     * What the node says of itself and its volumes, and how they are scored.
+     * The node's location, labels, scoring and maintenance settings.
      *
      * @param location {@code cluster.location}: as {@code site.room.rack}, or empty
      * @param slots the names of each volume's folder, by which storage policies choose
@@ -94,7 +94,7 @@ public record ClusterConfiguration(Path directory, List<Path> volumes, VolumeOwn
      * @param readBuffers of 256 KiB, for readers whose own buffer cannot take a block, and for checks of what is sent unread
      */
     public record Profile(int openContainers, int writeBuffers, int readBuffers, ReplicatedLogSettings log) {
-        /** Under 2 GiB of memory. */
+        /** The profile for nodes with less than 2 GiB of memory. */
         public static final Profile SMALL = new Profile(64, 64, 64, ReplicatedLogSettings.SMALL);
         public static final Profile NORMAL = new Profile(256, 512, 256, ReplicatedLogSettings.NORMAL);
 

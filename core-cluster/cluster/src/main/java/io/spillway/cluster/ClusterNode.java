@@ -80,17 +80,17 @@ import io.spillway.cluster.upkeep.VolumeSweeper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One node, open: its volumes, its directory, the object store over both, and the chores that keep them. */
+/** A running node: its volumes, directory, object store and maintenance tasks. */
 public final class ClusterNode implements AutoCloseable {
     /** Only the scrub detects a revert that is shorter than this interval. */
     private static final Duration GENERATION_EVERY = Duration.ofSeconds(5);
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
     /** A task stops at its next file, which may take this long on a slow disk. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
-    /** How long a request waits for a buffer before it is told to come again. */
+    /** How long a request waits for a buffer before it is told to retry. */
     private static final Duration BUFFER_PATIENCE = Duration.ofSeconds(10);
     private static final Duration NOTES_EVERY = Duration.ofMinutes(1);
-    /** Looking costs one read of the work index, so deleted bytes soon make room. */
+    /** A poll costs only one read of the work index, so deleted space can be reclaimed promptly. */
     public static final Duration COLLECT_EVERY = Duration.ofSeconds(10);
 
     private static final Duration GROUPS_EVERY = Duration.ofSeconds(1);
@@ -99,7 +99,7 @@ public final class ClusterNode implements AutoCloseable {
     private static final Duration FORGET_EVERY = Duration.ofMinutes(1);
     private static final Duration DRIVE_ON_EVERY = Duration.ofMinutes(1);
     private static final Duration KEEP_ROOM_EVERY = Duration.ofSeconds(10);
-    /** In that time, a busy bucket makes some ten thousand changes. */
+    /** A busy bucket makes roughly ten thousand changes in this interval. */
     private static final Duration BOUND_LOGS_EVERY = Duration.ofSeconds(10);
     private static final Duration IDLE_UPLOADS_EVERY = Duration.ofHours(1);
     private static final Duration SWEEP_EVERY = Duration.ofHours(12);
@@ -133,11 +133,11 @@ public final class ClusterNode implements AutoCloseable {
     private volatile Optional<OtherNodes> others = Optional.empty();
 
     /**
-     * What the node does not make itself.
+     * The node's injected dependencies.
      *
-     * @param remote the way to bytes in cloud targets
-     * @param ticks nanoseconds that pass, whatever the clock is set to
-     * @param random unguessable, for many threads
+     * @param remote reads data in cloud targets
+     * @param ticks a monotonic clock in nanoseconds
+     * @param random a secure, thread-safe generator
      */
     public record Surroundings(Authoriser authoriser, RemoteChunks remote, Clock clock, LongSupplier ticks,
             RandomGenerator random, EncryptionSettings encryption) {
@@ -267,13 +267,13 @@ public final class ClusterNode implements AutoCloseable {
         return others.isPresent() ? others.get().reads(reads) : reads.files();
     }
 
-    /** Makes this node, which was alone, the first of several. */
+    /** Makes this standalone node the first member of a cluster. */
     public void found(GroupMember self) throws IOException {
         directory.found(self);
         look(self);
     }
 
-    /** What this node does for others. */
+    /** Returns the handler of requests from other nodes. */
     public NodeCall.Service service() {
         NodeCall.Service ofDirectory = directory.service();
         NodeCall.Service ofChunks = new ChunkService(conscience.own());
@@ -363,7 +363,6 @@ public final class ClusterNode implements AutoCloseable {
         return cache;
     }
 
-    /** The store's door. */
     public ObjectStore store() {
         return store;
     }
@@ -377,7 +376,6 @@ public final class ClusterNode implements AutoCloseable {
         return store.batchReads();
     }
 
-    /** Whether clients use the store just now. */
     public boolean isInUse() {
         return clients.isRecent();
     }
@@ -395,22 +393,20 @@ public final class ClusterNode implements AutoCloseable {
         return rewrites;
     }
 
-    /** Where recalled bytes go. */
+    /** Returns the writer of recalled data. */
     public LocalChunks localChunks() {
         return localChunks;
     }
 
-    /** Where bytes go that come from another site. */
+    /** Returns the writer of data replicated from another site. */
     public ArrivingChunks arriving() {
         return arriving;
     }
 
-    /** Removes local bytes that are due; it runs every few seconds anyway. */
     public LocalCollector collector() {
         return collector;
     }
 
-    /** Makes copies that are missing, and moves those that are in the wrong place. */
     public Repair repair() {
         return repair;
     }
@@ -419,12 +415,12 @@ public final class ClusterNode implements AutoCloseable {
         return upkeep;
     }
 
-    /** Reads all chunk files in turn. */
+    /** Returns the scrubber of chunk files. */
     public Verification verification() {
         return verification;
     }
 
-    /** Has an operator say something of a node or volume, or take it back. */
+    /** Sets or clears an operator's mark on a node or volume. */
     public void mark(String id, Optional<Mark> mark) throws ObjectStoreException {
         Marks.set(directory, id, mark);
         conscience.marked(Marks.of(directory));
@@ -443,18 +439,18 @@ public final class ClusterNode implements AutoCloseable {
         return directory;
     }
 
-    /** For wiring, which passes it on as one of its ports. */
+    /** Returns the directory engine, which the wiring code passes on as one of its ports. */
     public DirectoryEngine directory() {
         return directory;
     }
 
-    /** Ends the chores, lets running writes end, and closes the directory, then the volumes. */
+    /** Stops maintenance, waits for running writes, and closes the directory and then the volumes. */
     @Override
     public void close() {
         closing.close();
     }
 
-    /** Closes what was opened, the last first; one that fails to close does not keep the others open. */
+    /** Closes resources in reverse order of opening, and continues after a failure. */
     static final class Closing implements AutoCloseable {
         private static final Logger LOG = LoggerFactory.getLogger(Closing.class);
 

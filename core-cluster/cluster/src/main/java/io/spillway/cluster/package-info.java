@@ -1,7 +1,7 @@
 /**
- * A node of the cluster put together: its volumes, its directory, the object store over both, and the chores that keep
- * them. What is put together lives in the packages below; what is configured from files and started by a command
- * lives in the appliance.
+ * Assembles a storage node. {@code ClusterNode} opens the volumes and the directory, and schedules maintenance.
+ * {@code ClusterObjectStore} serves object reads and writes. {@code Repair} rebuilds missing replicas and moves
+ * misplaced ones. Configuration files and commands belong to the appliance module.
  */
 @NullMarked
 package io.spillway.cluster;

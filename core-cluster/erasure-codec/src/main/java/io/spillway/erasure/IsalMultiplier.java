@@ -15,7 +15,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 /** Calls the system's ISA-L, which picks the widest instructions of the processor. */
 @SuppressWarnings("restricted") // the launcher enables native access
 final class IsalMultiplier implements Multiplier {
-    /** What ec_init_tables writes for each coefficient. */
+    /** ISA-L's ec_init_tables writes this many bytes for each coefficient. */
     private static final long TABLE_BYTES = 32;
     private static final SymbolLookup LIBRARY = SymbolLookup.libraryLookup("libisal.so.2", Arena.global());
     private static final MethodHandle INIT_TABLES = Linker.nativeLinker().downcallHandle(

@@ -22,7 +22,9 @@ final class VectorMultiplier implements Multiplier {
     /** A block of two inputs and of one output fits into the L1 cache. */
     private static final int BLOCK = 4096;
 
-    /** About what plain Java needs for one input and one output of a cell. Past it, that does the rest. */
+    /**
+     * About the time that plain Java needs per input and output cell. If vectors take longer, plain Java does the rest.
+     */
     private static final long TABLE_NANOS = 250_000;
 
     /** By row and column: a vector of the products of low nibbles, then one of high nibbles. */

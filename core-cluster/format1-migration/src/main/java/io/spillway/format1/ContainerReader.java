@@ -56,7 +56,7 @@ import static io.spillway.format1.RowAction.forEach;
 final class ContainerReader {
     /** Format 1 knew a remote object by its SHA-256. Nothing reads the CRC-32C of a pack that is stored and verified. */
     private static final String NO_CRC32C = "00000000";
-    /** By their stored numbers. */
+    /** The write states, indexed by their stored numbers. */
     private static final List<WriteState> WRITE_STATES = List.of(WriteState.OPEN, WriteState.COMMITTED,
             WriteState.ABANDONED);
 

@@ -58,10 +58,10 @@ public final class Format1Migration {
                 throw new IOException(
                         directory + " is missing, although this node has run before; mount it or put it back");
             }
-            // Initialised, and never started.
+            // The node was initialised but never started.
             return;
         }
-        // Found out now, since the renames come after the commit point.
+        // Check this now, because the renames happen after the commit point.
         if (!Files.getAttribute(directory, "unix:dev")
                 .equals(Files.getAttribute(staging.resolveSibling("."), "unix:dev"))) {
             throw new IOException(directory
@@ -87,7 +87,7 @@ public final class Format1Migration {
         }
     }
 
-    /** Asks every bucket's file, since the lost end of the log may have created the bucket. */
+    /** Checks the log against every bucket's file, since a lost tail of the log may have created the bucket. */
     private void requireWholeLog(LogReplay log, Path copy) throws IOException {
         Path containers = directory.resolve("containers");
         try (Stream<Path> files = Files.isDirectory(containers) ? Files.walk(containers) : Stream.empty()) {

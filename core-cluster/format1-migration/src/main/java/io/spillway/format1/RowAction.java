@@ -5,7 +5,7 @@ import java.sql.SQLException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
-/** What a reader does with each row of a query. */
+/** Processes each row of a query result. */
 @FunctionalInterface
 interface RowAction {
     void accept(Row row) throws SQLException;

@@ -39,16 +39,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The encryption keys of accounts, a file each, sealed with the master key. They are in no database of the directory:
- * those are backed up, and a key that was destroyed must be nowhere.
+ * The accounts' encryption keys, one file each, encrypted with the master key. They stay out of the metadata databases,
+ * because a destroyed key must not survive in a backup.
  */
 public final class AccountKeys {
     private static final Logger LOG = LoggerFactory.getLogger(AccountKeys.class);
-    /** Whose the key is that encrypts what belongs to no account. An account's name has no space. */
+    /** The owner of the key for data that belongs to no account. Its space prevents a clash with account names. */
     public static final String NAMESPACE = "the namespace";
     private static final String RECOVERY = "recovery";
     private static final String RETIRED = "retired";
-    /** Follows the account in the owner of a key for server-side encryption. Other keys encrypt what goes to targets. */
+    /** The owner suffix of server-side encryption keys. Keys without it encrypt data in targets. */
     private static final String SSE = "/sse";
 
     private final Path data;
@@ -56,16 +56,16 @@ public final class AccountKeys {
     private final MasterKey master;
     private final SecureRandom random;
     private final InstantSource clock;
-    /** By id: as many as there are accounts. */
+    /** The keys by ID. */
     private final Map<String, Kept> keys = new ConcurrentHashMap<>();
     private volatile Runnable onShred = () -> {};
-    /** Ids: as many as accounts were shredded. */
+    /** The IDs of shredded keys. */
     private final Set<String> destroyed = ConcurrentHashMap.newKeySet();
     /** IDs that the other site has destroyed and this one never had. That site repeats them on demand. */
     private final Set<String> destroyedElsewhere = ConcurrentHashMap.newKeySet();
     private final List<Path> damaged = new CopyOnWriteArrayList<>();
     private volatile Optional<Recovery> recovery;
-    /** The public halves that the recovery key has replaced: one for each renewal. */
+    /** The public keys of earlier recovery keys, one per rotation. */
     private volatile List<String> retired = List.of();
     /** The namespace whose other site the recovery key came from; empty if it was made here. */
     private volatile String adoptedIn = "";
@@ -78,17 +78,17 @@ public final class AccountKeys {
         String create(String owner) throws IOException;
     }
 
-    /** Has other nodes get the files of this one. */
+    /** Replicates this node's key files to the other nodes. */
     @FunctionalInterface
     public interface Spread {
-        /** @throws IOException if too few have them then */
+        /** @throws IOException if the files did not reach a majority */
         void run() throws IOException;
     }
 
     /**
-     * A key, and its form in targets.
+     * An account key and its wrapped form for targets.
      *
-     * @param recovery whom it is wrapped for
+     * @param recovery the public recovery key that wraps it
      */
     public record Kept(String owner, EncryptionKey key, PublicHalf recovery, String wrapped) {
         boolean isSse() {
@@ -101,10 +101,10 @@ public final class AccountKeys {
     }
 
     /**
-     * The pair whose private half people keep.
+     * The stored part of the recovery key; the operator keeps the private key.
      *
-     * @param signing what copies of keys are signed with
-     * @param confirmed when somebody showed to have it
+     * @param signing the secret that signs key backups
+     * @param confirmed when the operator proved possession of the private key
      */
     public record Recovery(PublicHalf publicHalf, Secret signing, Instant made, Optional<Instant> confirmed) {}
 
@@ -131,7 +131,7 @@ public final class AccountKeys {
         if (Files.exists(keys.folder)) {
             List<Path> files;
             try (Stream<Path> all = Files.list(keys.folder)) {
-                // What is to be destroyed comes first, and its key is never read.
+                // Read tombstones first, so that a destroyed key is never loaded.
                 files = all
                         .sorted(Comparator.comparing(file -> !file.toString().endsWith(SecretFiles.TOMBSTONE_SUFFIX)))
                         .toList();
@@ -147,7 +147,7 @@ public final class AccountKeys {
         return keys;
     }
 
-    /** After another node has changed the files. */
+    /** Reloads the key files after another node has changed them. */
     public synchronized void readAgain() {
         try {
             AccountKeys now = open(data, master, random, clock);
@@ -173,7 +173,7 @@ public final class AccountKeys {
         return master;
     }
 
-    /** Files that cannot be used; their keys are out of service until somebody puts back good copies. */
+    /** Returns the corrupt key files, whose keys are unavailable until the files are restored. */
     public List<Path> damaged() {
         return List.copyOf(damaged);
     }
@@ -224,12 +224,12 @@ public final class AccountKeys {
         return HexFormat.of().formatHex(master.seal(secret, purpose).bytes());
     }
 
-    /** Everything in the file, so that one wrong letter anywhere is noticed. */
+    /** Builds associated data from every field of the file, so that any corruption is detected. */
     private static String purpose(String id, String owner, PublicHalf wrappedFor, String wrapped) {
         return String.join(" ", "encryption key", id, "of", owner, "for", wrappedFor.hex(), "as", wrapped);
     }
 
-    /** The recovery key's public half and whether somebody has it; empty until the first encrypted target. */
+    /** Returns the public recovery key and its confirmation; empty until the first encrypted target is added. */
     public Optional<Recovery> recovery() {
         return recovery;
     }
@@ -287,24 +287,27 @@ public final class AccountKeys {
                 keys.put(key.key().id(), key);
             }
         }
-        // Outside the lock: two nodes that send each other a key would wait for each other's readAgain.
+        // Replicate outside the lock, or two nodes that send each other a key would deadlock while reloading.
         spread.run();
         return key.key();
     }
 
-    /** Makes the pair, the first time; its private half is in the answer and nowhere else. */
+    /** Creates the recovery key if there is none. The returned private key is stored nowhere. */
     public synchronized Optional<RecoveryKey> begin() throws IOException {
         return recovery.isPresent() ? Optional.empty() : Optional.of(renew());
     }
 
-    /** Makes another pair. The former key opens what it did until the new one is confirmed. */
+    /** Rotates the recovery key. The previous one keeps working until the new one is confirmed. */
     public synchronized RecoveryKey renew() throws IOException {
         RecoveryKey fresh = RecoveryKey.create(random);
         keep(fresh, Optional.empty());
         return fresh;
     }
 
-    /** Whether somebody has the right key; from then on nobody is reminded, and the former one may go. */
+    /**
+     * Confirms the recovery key if the given public key matches, which ends reminders and allows the previous key to be
+     * retired.
+     */
     public synchronized boolean confirm(PublicHalf given) throws IOException {
         Optional<Recovery> right = recovery.filter(pair -> pair.publicHalf().equals(given));
         if (right.isPresent()) {
@@ -350,13 +353,16 @@ public final class AccountKeys {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
-    /** Has the root's leader create the keys for targets: nodes that sent each other new keys would wait for each other's lock. */
+    /**
+     * Delegates the creation of keys for targets to the root group's leader, because nodes that sent each other new
+     * keys would deadlock.
+     */
     public AccountKeys createdAtRoot(Peers peers) {
         root = Optional.of(peers.register(KeyCalls.class, owner -> findOrCreate(owner).key().id()));
         return this;
     }
 
-    /** The key of an account or of the namespace, made when it is first asked for. */
+    /** Returns the key of an account or the namespace, creating it on first use. */
     public Kept of(String owner) throws IOException {
         if (root.isPresent() && keys.values().stream().noneMatch(kept -> encryptsFor(owner, kept))
                 && root.get().atRoot(node -> node.create(owner)).filter(id -> !keys.containsKey(id)).isPresent()) {
@@ -381,7 +387,7 @@ public final class AccountKeys {
         return superseded.contains(id);
     }
 
-    /** Has the accounts of a namespace encrypt with new keys from now on; see {@link SupersededKeys}. */
+    /** Switches the accounts of a namespace to new encryption keys; see {@link SupersededKeys}. */
     public synchronized void supersede(NamespaceName namespace) throws IOException {
         List<String> ids = keys.values().stream()
                 .filter(kept -> !kept.owner().equals(NAMESPACE) && namespace.contains(kept.account()))
@@ -403,7 +409,7 @@ public final class AccountKeys {
         }
     }
 
-    /** Every key, wrapped for the recovery key of now. */
+    /** Returns all keys, wrapped with the current recovery key. */
     public synchronized List<Kept> all() throws IOException {
         List<Kept> all = new ArrayList<>();
         for (Kept kept : List.copyOf(keys.values())) {
@@ -413,8 +419,8 @@ public final class AccountKeys {
     }
 
     /**
-     * Seals everything anew, after the master key was renewed. No copy in a target changes, since those are wrapped for the
-     * recovery key.
+     * Re-encrypts the key files after a master key rotation. Key backups in targets use the recovery key, and do not
+     * change.
      */
     public synchronized void sealAgain() throws IOException {
         if (recovery.isPresent()) {
@@ -436,8 +442,8 @@ public final class AccountKeys {
             return recoveryOrDerived().publicHalf();
         }
         return recovery.orElseThrow(() -> new IOException(
-                "this node has no recovery key, so nothing is encrypted; put the folder " + folder
-                        + " back if it was lost, or else make one: spillway key recovery rotate"))
+                "this node has no recovery key, so nothing is encrypted; restore the folder " + folder
+                        + " if it was lost, or create a key: spillway key recovery rotate"))
                 .publicHalf();
     }
 
@@ -478,7 +484,10 @@ public final class AccountKeys {
         return !keys.containsKey(id) && !destroyed.contains(id) && !destroyedElsewhere.contains(id);
     }
 
-    /** Also the IDs of destroyed keys that only the other site had, whose copies may be in a target that it has owned. */
+    /**
+     * Returns the IDs of destroyed keys, including those that only the other site had, whose copies may be in a target
+     * that it has owned.
+     */
     public Set<String> destroyedAtEitherSite() {
         return Stream.concat(destroyed.stream(), destroyedElsewhere.stream().filter(id -> !keys.containsKey(id)))
                 .collect(Collectors.toSet());
@@ -511,7 +520,7 @@ public final class AccountKeys {
 
     private void destroy(String id) throws IOException {
         if (keys.containsKey(id)) {
-            // From here on no start reads the key again, whatever comes in between.
+            // Once the tombstone is written, no restart loads the key, even after a crash.
             PrivateFile.write(folder.resolve(id + SecretFiles.TOMBSTONE_SUFFIX), "");
             destroyed.add(id);
             keys.remove(id);
@@ -522,17 +531,17 @@ public final class AccountKeys {
         }
     }
 
-    /** Whether nobody can read an object in a target any more, by its key there: the name of a pack tells what it wants. */
+    /** Returns whether a remote object's encryption key was destroyed. A pack's name contains the ID of its key. */
     public boolean isShredded(String remoteKey) {
         return !destroyed.isEmpty() && Arrays.stream(remoteKey.split("/", -1)).anyMatch(destroyed::contains);
     }
 
-    /** The ids of all keys that were ever destroyed: a target that was away may still have a copy. */
+    /** Returns the IDs of all destroyed keys, since a target that was offline may still hold a backup of one. */
     public Set<String> destroyed() {
         return Set.copyOf(destroyed);
     }
 
-    /** Keys of these accounts for the other site of a pair, and which of any account were destroyed. It is as secret as they are. */
+    /** Exports these accounts' keys and all destroyed key IDs for the other site. The result contains secrets. */
     public synchronized String share(Set<AccountName> accounts) {
         Set<String> owners = accounts.stream().map(AccountName::value).collect(Collectors.toSet());
         List<String> lines = new ArrayList<>();
@@ -561,11 +570,11 @@ public final class AccountKeys {
     }
 
     /**
-     * Has the keys of the other site besides those of this one. A site without a recovery key has the same as the other one from then
-     * on, so that one paper opens what either has written. When either renews that key, the other follows.
+     * Merges the other site's keys. A site without a recovery key adopts the other's, so that one key recovers both
+     * sites, and each follows the other's rotations.
      *
-     * @param namespace of the pairing; keys of other namespaces are ignored
-     * @param accounts whose keys the other site may have destroyed here too
+     * @param namespace the paired namespace; keys of others are ignored
+     * @param accounts selects the accounts whose keys the other site may destroy here
      */
     public synchronized void takeOver(NamespaceName namespace, String shared, Predicate<AccountName> accounts)
             throws IOException {
@@ -598,7 +607,7 @@ public final class AccountKeys {
         }
     }
 
-    /** Takes over the keys that a recovery key has opened; whoever gave it has it. */
+    /** Imports the keys that a recovery key has unwrapped, and marks that recovery key as confirmed. */
     public synchronized void take(RecoveryKey key, Collection<String> shredded, Map<EncryptionKey, String> owners)
             throws IOException {
         PublicHalf current = key.publicHalf();

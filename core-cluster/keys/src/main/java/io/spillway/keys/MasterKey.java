@@ -29,12 +29,11 @@ import io.spillway.keys.MasterKeyFile.Plain;
 import io.spillway.keys.MasterKeyFile.Wrapped;
 
 /**
- * The key that the node seals secrets with: 32 random bytes in a file that its owner alone may read, as plaintext or
- * wrapped by Vault. AES-256-GCM.
+ * The AES-256-GCM key that encrypts the node's secrets. It is stored in an owner-only file, as plaintext or wrapped by
+ * Vault.
  *
- * <p>While it is renewed, the file has the new key and behind it the former one. So whatever was sealed opens, however far
- * the sealing anew has come, and the former key goes when nothing needs it. With several nodes, the new key opens on all of them before
- * it seals anything.
+ * <p>During a rotation the file holds both keys, so every secret stays readable until re-encryption finishes. In a
+ * cluster, all nodes get the new key before it encrypts anything.
  */
 public final class MasterKey {
     /** The sizes that GCM is specified with (NIST SP 800-38D). */
@@ -46,7 +45,7 @@ public final class MasterKey {
     private final MasterKeySource source;
     /** The stored form of {@link #keys}. */
     private volatile List<Entry> entries;
-    /** The first seals, and all open: one, or more while it is renewed. */
+    /** The first key encrypts, and all decrypt. There are several only during a rotation. */
     private volatile List<SecretKey> keys;
     /** Whether another node has changed the file since a key was prepared here. */
     private boolean changedElsewhere;
@@ -60,9 +59,9 @@ public final class MasterKey {
     }
 
     /**
-     * Reads the key, or makes one.
+     * Loads or creates the key.
      *
-     * @param mayCreate false once something has been sealed: a new key could not open it
+     * @param mayCreate false once secrets exist, since a new key could not decrypt them
      */
     public static MasterKey load(Path file, boolean mayCreate, MasterKeySource source, SecureRandom random)
             throws IOException {
@@ -97,12 +96,12 @@ public final class MasterKey {
     private static List<Entry> parse(Path file) throws IOException {
         if (!mayBe(file)) {
             throw new IOException("the master key " + file + " has " + Files.size(file) + " bytes instead of "
-                    + MasterKeyFile.KEY_BYTES + ", and is no wrapped key; restore the file from its backup");
+                    + MasterKeyFile.KEY_BYTES + ", and is not a wrapped key; restore the file from its backup");
         }
         return MasterKeyFile.parse(Files.readAllBytes(file));
     }
 
-    /** Whether a file has the form of one. */
+    /** Returns whether a file has the format of a master key. */
     public static boolean mayBe(Path file) throws IOException {
         return Files.size(file) <= MasterKeyFile.MAX_BYTES && !MasterKeyFile.parse(Files.readAllBytes(file)).isEmpty();
     }
@@ -132,24 +131,24 @@ public final class MasterKey {
         return entries.stream().allMatch(entry -> vaultKey(entry).equals(source.vaultKey()));
     }
 
-    /** Whether what was sealed with a former key may still be about. */
+    /** Returns whether a rotation is unfinished, so that secrets may still need an earlier key. */
     public boolean isBeingRenewed() {
         return keys.size() > 1;
     }
 
-    /** Seals with a new key from now on. The former one still opens, until {@link #forgetFormer}. */
+    /** Switches to a new key. The previous one still decrypts until {@link #forgetFormer}. */
     public synchronized void renew() throws IOException {
         if (isBeingRenewed()) {
-            throw new IllegalStateException("the master key is being renewed already");
+            throw new IllegalStateException("a master key rotation is already in progress");
         }
         keep(List.of(source.create(random), entries.getFirst()));
     }
 
-    /** Has a new key open, which seals only after {@link #usePrepared}: other nodes are to have it before. */
+    /** Adds a key for decryption only, so that other nodes can receive it before {@link #usePrepared}. */
     public synchronized void prepare() throws IOException {
         if (keys.size() == MasterKeyFile.MAX_KEYS) {
             throw new IOException(
-                    "the master key was renewed " + MasterKeyFile.MAX_KEYS + " times without an end; restore the file "
+                    "master key rotation was started " + MasterKeyFile.MAX_KEYS + " times without completing; restore the file "
                             + file
                             + " from its backup");
         }
@@ -173,7 +172,7 @@ public final class MasterKey {
         keys = usable;
     }
 
-    /** After another node has changed the file. */
+    /** Reloads the file after another node has changed it. */
     public synchronized void readAgain() throws IOException {
         List<Entry> now = parse(file);
         changedElsewhere |= !now.equals(entries);
@@ -181,16 +180,16 @@ public final class MasterKey {
         entries = now;
     }
 
-    /** Whether one content of a key's file opens all that is sealed with another one. */
+    /** Returns whether the first key file contains the current key of the second. */
     public static boolean opens(byte[] content, byte[] sealing) {
         return MasterKeyFile.parse(sealing).stream().limit(1).anyMatch(MasterKeyFile.parse(content)::contains);
     }
 
-    /** Ends a renewal: everything was sealed anew. */
+    /** Drops the earlier keys, once all secrets are re-encrypted. */
     public synchronized void forgetFormer() throws IOException {
         if (changedElsewhere) {
             throw new IOException(
-                    "another node renews the master key as well, and all keys still open; renew it again");
+                    "another node is also rotating the master key, and all keys remain valid; rotate it again");
         }
         keep(List.of(entries.getFirst()));
     }
@@ -216,7 +215,7 @@ public final class MasterKey {
         }
     }
 
-    /** Seals a secret for one use: opened as anything else than what {@code purpose} says, it is refused. */
+    /** Encrypts a secret with {@code purpose} as associated data, so that it decrypts only for that purpose. */
     public SealedSecret seal(Secret secret, String purpose) {
         byte[] nonce = new byte[NONCE_BYTES];
         random.nextBytes(nonce);
@@ -230,7 +229,7 @@ public final class MasterKey {
         return new SealedSecret(ByteBuffer.allocate(nonce.length + sealed.length).put(nonce).put(sealed).array());
     }
 
-    /** Opens what was sealed for this purpose. */
+    /** Decrypts a secret that was encrypted for this purpose. */
     public Secret open(SealedSecret sealed, String purpose) {
         byte[] bytes = sealed.bytes();
         byte[] nonce = Arrays.copyOf(bytes, NONCE_BYTES);

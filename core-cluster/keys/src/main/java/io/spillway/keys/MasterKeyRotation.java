@@ -10,15 +10,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts a new master key in place of one that somebody else may know. All that it seals is small: access keys, credentials of
- * targets and the keys of accounts. No data is written again.
+ * Rotates the master key. It re-encrypts only small secrets, such as access keys, target credentials and account keys,
+ * and rewrites no object data.
  *
- * <p>The key's file has both keys until everything is sealed with the new one. So a crash at any step leaves a node that
- * opens everything, and its next start goes on where it was.
+ * <p>The key file holds both keys until re-encryption finishes, so a crash loses nothing and a single node resumes at
+ * its next start.
  *
- * <p>Several nodes have the same file. All of them have to take part, and a step begins when the one before is done everywhere. So
- * whichever is lost in between, each of the others opens everything, and one that comes back does too. Nobody goes on with such a
- * renewal by itself: both keys open until another one is through.
+ * <p>In a cluster, every node must complete each step before the next begins, so all secrets stay readable whichever
+ * node fails. An interrupted cluster rotation does not resume: both keys stay valid until another rotation completes.
  */
 public final class MasterKeyRotation {
     private static final Logger LOG = LoggerFactory.getLogger(MasterKeyRotation.class);
@@ -32,20 +31,20 @@ public final class MasterKeyRotation {
     public interface Others {
         boolean areThere();
 
-        /** It changes whenever another node begins to lead. */
+        /** Returns the Raft term, which changes with each new leader. */
         long term();
 
-        /** Has all nodes get the newest of the key files, and fails unless each of them has. */
+        /** Synchronises the newest key files to all nodes, and fails if any node lacks them. */
         void unite() throws IOException;
 
-        /** Waits until what another node may have sealed before is in the directory, or never will be. */
+        /** Waits until secrets that other nodes have already encrypted are committed or have failed. */
         void awaitWrites() throws IOException;
     }
 
-    /** What holds secrets that the master key seals. */
+    /** A store of secrets that the master key encrypts. */
     @FunctionalInterface
     public interface Sealed {
-        /** Seals each of them with the key of now; twice does no harm. */
+        /** Re-encrypts every secret with the current key. It is idempotent. */
         void sealAgain() throws IOException;
     }
 
@@ -69,7 +68,7 @@ public final class MasterKeyRotation {
         this.others = others;
     }
 
-    /** Renews the key, or ends a renewal that broke off. When this returns, the former key opens nothing here. */
+    /** Rotates the key, or finishes an interrupted rotation. Afterwards the previous key decrypts nothing here. */
     public synchronized void run() throws IOException {
         if (others.areThere()) {
             runTogether();
@@ -85,7 +84,7 @@ public final class MasterKeyRotation {
 
     private void requireWhole() throws IOException {
         if (!accounts.damaged().isEmpty()) {
-            throw new IOException("good copies of " + accounts.damaged() + " could not be opened any more");
+            throw new IOException("restore the damaged key files " + accounts.damaged() + " first: their backups would be unreadable after a rotation");
         }
     }
 
@@ -101,33 +100,32 @@ public final class MasterKeyRotation {
         requireWhole();
         master.prepare();
         others.unite();
-        // Each node opens what the new key seals, so it may be used from now on.
+        // Every node now has the new key, so it is safe to encrypt with it.
         master.usePrepared();
         others.unite();
         others.awaitWrites();
         try {
             sealAgain();
         } catch (IOException e) {
-            throw new IOException(e.getMessage() + "; the former master key is still in use; renew it again", e);
+            throw new IOException(e.getMessage() + "; the former master key is still in use; rotate it again", e);
         }
         others.unite();
         if (others.term() != term) {
             throw new IOException(
-                    "the leader has changed, and the former master key still decrypts everything; renew it again");
+                    "the leader has changed, and the former master key still decrypts everything; rotate it again");
         }
         master.forgetFormer();
         others.unite();
     }
 
-    /** At a start: goes on with a renewal that a crash cut short. The node works without that, so nothing stops the start. */
+    /** Resumes an interrupted rotation at startup. A failure is only logged, since the node works with both keys. */
     public void resume() {
         if (master.isBeingRenewed() && others.areThere()) {
-            LOG.warn("a renewal of the master key was cut short, so the former one still opens everything; to end it:"
-                    + " spillway key master rotate");
+            LOG.warn("a master key rotation was interrupted, so the previous key is still valid; to finish it: spillway key master rotate");
         } else if (master.isBeingRenewed()) {
             try {
                 run();
-                LOG.info("the master key was being renewed when the appliance stopped; the renewal is now complete");
+                LOG.info("completed an interrupted master key rotation");
             } catch (IOException | RuntimeException e) {
                 LOG.warn(
                         "the former master key is still needed, because not everything could be"

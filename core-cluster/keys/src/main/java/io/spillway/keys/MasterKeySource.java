@@ -19,12 +19,12 @@ import io.spillway.keys.MasterKeyFile.Wrapped;
 
 /** Creates master keys, locally or in Vault, and unwraps those of Vault. */
 public final class MasterKeySource {
-    /** For a node without Vault. */
+    /** This source serves a node that does not use Vault. */
     public static final MasterKeySource LOCAL = new MasterKeySource(Optional.empty(), Optional.empty());
 
     private final Optional<KeyService> vault;
     private final Optional<String> vaultKey;
-    /** One for each rotation since the start. A running node therefore outlasts an outage of Vault. */
+    /** Caches each unwrapped key, one per rotation, so that a running node survives a Vault outage. */
     private final Map<Wrapped, SecretKey> unwrapped = new ConcurrentHashMap<>();
 
     /** @param vaultKey wraps new master keys; empty to store them as plaintext */

@@ -27,12 +27,12 @@ import javax.crypto.spec.HKDFParameterSpec;
 import io.spillway.cluster.api.digest.Digests;
 
 /**
- * The private half of a pair, which people keep and the appliance does not. Keys are wrapped with the public half: X25519
- * with a key of its own for each, HKDF-SHA256, AES-256-GCM.
+ * The private recovery key, which the operator keeps and the appliance does not. Keys are wrapped with its public key,
+ * using ephemeral X25519, HKDF-SHA256 and AES-256-GCM.
  */
 public final class RecoveryKey {
     private static final int BYTES = 32;
-    /** Of the digest behind the key, so that a slip of the pen is told from a wrong key. */
+    /** The length of the appended checksum, which distinguishes a typing error from a wrong key. */
     private static final int CHECK_BYTES = 3;
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
     private static final int GROUP = 4;
@@ -45,12 +45,12 @@ public final class RecoveryKey {
         this.secret = secret;
     }
 
-    /** The keys that stand in until the operator has a recovery key; the current one first. */
+    /** Derives the substitute keys used until the operator has a recovery key, with the current one first. */
     public static List<RecoveryKey> derivedFrom(MasterKey master) {
         return master.derive(OF_MASTER_KEY).stream().map(RecoveryKey::new).toList();
     }
 
-    /** The stand-ins of a copy of master.key. */
+    /** Derives the fallback recovery keys from a copy of master.key. */
     public static List<RecoveryKey> derivedFrom(Path masterKey, MasterKeySource source) throws IOException {
         return MasterKey.derive(masterKey, source, OF_MASTER_KEY).stream().map(RecoveryKey::new).toList();
     }
@@ -89,7 +89,7 @@ public final class RecoveryKey {
         return new RecoveryKey(secret);
     }
 
-    /** For people, in groups of four. */
+    /** Returns the key in base32, in groups of four characters. */
     public String text() {
         BigInteger number = new BigInteger(1,
                 ByteBuffer.allocate(BYTES + CHECK_BYTES).put(secret).put(check(secret)).array());
@@ -103,7 +103,7 @@ public final class RecoveryKey {
         return text.toString();
     }
 
-    /** Never the key. */
+    /** Shows only the public key. */
     @Override
     public String toString() {
         return "recovery key of " + publicHalf();
@@ -113,7 +113,7 @@ public final class RecoveryKey {
         return new PublicHalf(HexFormat.of().formatHex(agree(BASE_POINT)));
     }
 
-    /** What copies of keys are signed with, by the node and by nobody else: the public half alone cannot tell it. */
+    /** Derives the secret that signs key backups. It cannot be derived from the public key. */
     public byte[] signing() {
         try {
             return KDF.getInstance("HKDF-SHA256").deriveData(HKDFParameterSpec.ofExtract().addIKM(secret)
@@ -124,9 +124,9 @@ public final class RecoveryKey {
     }
 
     /**
-     * Opens what its public half has wrapped.
+     * Unwraps a secret.
      *
-     * @throws IllegalArgumentException if another one has, or for another purpose
+     * @throws IllegalArgumentException if it was wrapped with another key or for another purpose
      */
     public byte[] open(byte[] wrapped, String purpose) {
         byte[] once = Arrays.copyOf(wrapped, BYTES);
@@ -138,9 +138,9 @@ public final class RecoveryKey {
         }
     }
 
-    /** What the appliance keeps of the pair; it wraps and cannot open. */
+    /** The public recovery key, which the appliance stores. It can wrap but not unwrap. */
     public record PublicHalf(String hex) {
-        /** Enough of it to tell recovery keys apart. */
+        /** Returns a short prefix that identifies the recovery key. */
         public String mark() {
             return hex.substring(0, 16);
         }
@@ -163,7 +163,7 @@ public final class RecoveryKey {
         }
     }
 
-    /** The shared secret with the owner of a public half. */
+    /** Computes the X25519 shared secret with a public key. */
     private byte[] agree(BigInteger other) {
         try {
             KeyFactory keys = KeyFactory.getInstance("X25519");
@@ -174,11 +174,11 @@ public final class RecoveryKey {
             agreement.doPhase(theirs, true);
             return agreement.generateSecret();
         } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException("this is no public half of a recovery key", e);
+            throw new IllegalArgumentException("this is not a valid public recovery key", e);
         }
     }
 
-    /** One key for one secret, so that its nonce may always be the same. */
+    /** Derives a single-use key, which makes a constant nonce safe. */
     private static SecretKey keyOf(byte[] shared, byte[] once, PublicHalf recovery) throws GeneralSecurityException {
         byte[] purpose = ("spillway recovery 1 " + recovery).getBytes(StandardCharsets.US_ASCII);
         return KDF.getInstance("HKDF-SHA256").deriveKey("AES",
@@ -193,7 +193,7 @@ public final class RecoveryKey {
         return cipher.doFinal(bytes);
     }
 
-    /** As RFC 7748 has it: the little end first. */
+    /** Decodes a little-endian number, as in RFC 7748. */
     private static BigInteger number(byte[] littleEnd) {
         byte[] turned = new byte[littleEnd.length];
         for (int i = 0; i < turned.length; i++) {

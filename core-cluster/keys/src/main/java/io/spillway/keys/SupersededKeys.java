@@ -22,7 +22,7 @@ record SupersededKeys(Set<String> ids) {
         return new SupersededKeys(Set.copyOf(Files.readAllLines(file, StandardCharsets.ISO_8859_1)));
     }
 
-    /** Stores these and more. */
+    /** Adds key IDs and writes the file. */
     SupersededKeys with(List<String> more, Path folder) throws IOException {
         Set<String> all = new TreeSet<>(ids);
         all.addAll(more);

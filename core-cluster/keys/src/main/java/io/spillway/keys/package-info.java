@@ -1,4 +1,8 @@
-/** The master key, account keys and the recovery key, and the key services that wrap data keys. */
+/**
+ * Key management. {@code MasterKey} encrypts the node's secrets, {@code AccountKeys} stores and shreds the accounts'
+ * encryption keys, and {@code RecoveryKey} unwraps their backups after a disaster. The key services wrap the data keys
+ * of objects.
+ */
 @NullMarked
 package io.spillway.keys;
 

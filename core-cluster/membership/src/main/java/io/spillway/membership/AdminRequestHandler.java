@@ -13,11 +13,11 @@ public interface AdminRequestHandler {
     Answer answer(Request request) throws IOException;
 
     /**
-     * A request on its way to the node that leads.
+     * An admin request forwarded to the leader.
      *
-     * @param route with its parameters, from the slash on
-     * @param person the address of whoever asks
-     * @param headers those that matter, by their lower-case names
+     * @param route the path and query string
+     * @param person the client's address
+     * @param headers the relevant headers, by lower-case name
      */
     @SuppressWarnings("ArrayRecordComponent") // sent once, never compared
     record Request(String method, String route, String person, Map<String, String> headers, byte[] body) {
@@ -37,7 +37,7 @@ public interface AdminRequestHandler {
         }
     }
 
-    /** What the node that leads has answered. */
+    /** The leader's response. */
     @SuppressWarnings("ArrayRecordComponent") // sent once, never compared
     record Answer(int status, Map<String, String> headers, byte[] body) {
         byte[] encode() throws IOException {

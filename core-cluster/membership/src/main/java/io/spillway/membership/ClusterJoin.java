@@ -42,10 +42,10 @@ public final class ClusterJoin {
     }
 
     /**
-     * Asks the node that has made the invitation.
+     * Asks the inviting node for admission.
      *
-     * @param address where others will reach the new node
-     * @param volumes the used ones that it brings; it takes the id of the first one's node, unless that was removed
+     * @param address the new node's cluster address
+     * @param volumes its existing volumes; it reuses the first one's node ID, unless that node was removed
      */
     public static ClusterJoin ask(String token, NodeAddress address, List<VolumeIdentity> volumes, Clock clock)
             throws IOException {
@@ -87,12 +87,15 @@ public final class ClusterJoin {
         }
     }
 
-    /** Of the new node, in the cluster that it joins. */
+    /** Returns the new node's identity in the cluster. */
     public NodeIdentity identity() {
         return identity;
     }
 
-    /** Keeps what all nodes have in the data directory, before it is complete. The next start goes on from there. */
+    /**
+     * Saves the certificates, shared secrets and member file in the still incomplete data directory. The next start
+     * continues the join.
+     */
     public void keep(Path data) throws IOException {
         MemberFile membership = new MemberFile(name, address, MemberFile.addresses(granted.readUTF()),
                 granted.readUTF());

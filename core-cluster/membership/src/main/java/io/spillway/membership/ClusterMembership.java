@@ -49,9 +49,9 @@ public final class ClusterMembership implements AutoCloseable {
     static final String JOIN = "/join";
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
-    /** It is asked for once an hour. */
+    /** The certificate's expiry is checked once an hour. */
     private static final long ROUNDS_A_RENEWAL = 1800;
-    /** What the S3 port takes of another site, and where that wanted to go. */
+    /** This fits the largest request from another site, plus its forwarding header. */
     private static final int LARGEST_REQUEST = (16 << 20) + 1024;
 
     private final Path data;
@@ -66,7 +66,7 @@ public final class ClusterMembership implements AutoCloseable {
     private final LeaderForwarding forwarding = new LeaderForwarding(this);
     private final Decommissioner departures = new Decommissioner();
     private final AtomicReference<NodeCall.Service> service = new AtomicReference<>(_ -> {
-        throw new RefusedCall(RefusedCall.BUSY, "this node starts");
+        throw new RefusedCall(RefusedCall.BUSY, "this node is starting");
     });
     private volatile Optional<MemberFile> membership;
     private volatile @Nullable NodeCertificates certificates;
@@ -120,7 +120,7 @@ public final class ClusterMembership implements AutoCloseable {
     private NodeCertificates certificates() {
         NodeCertificates known = certificates;
         if (known == null) {
-            throw new IllegalStateException("this node is alone");
+            throw new IllegalStateException("this node is not in a cluster");
         }
         return known;
     }
@@ -133,16 +133,16 @@ public final class ClusterMembership implements AutoCloseable {
         return upgrade;
     }
 
-    /** This node's own part. */
+    /** Returns the local storage node. */
     public ClusterNode cluster() {
         ClusterNode known = cluster;
         if (known == null) {
-            throw new IllegalStateException("this node starts");
+            throw new IllegalStateException("this node is starting");
         }
         return known;
     }
 
-    /** How this node takes part in the directory; empty if it is alone. */
+    /** Returns this node's metadata group identity; empty if it is standalone. */
     public Optional<GroupMember> member() {
         return membership
                 .map(known -> new GroupMember(known.name().isEmpty() ? identity.node().toString() : known.name(),
@@ -165,7 +165,7 @@ public final class ClusterMembership implements AutoCloseable {
         }
     }
 
-    /** Serves the others, and joins them or waits for them. When this returns, everything that was ever answered can be read here. */
+    /** Starts serving peers, and joins or waits for them. Afterwards every acknowledged write is readable here. */
     public void enter(ClusterNode opened) throws IOException {
         cluster = opened;
         if (membership.isPresent()) {
@@ -180,7 +180,7 @@ public final class ClusterMembership implements AutoCloseable {
                 known.joined().write(data);
                 tell(opened.member().members().size());
             }
-            // Keys may have been made while this node was away.
+            // Keys may have been created while this node was offline.
             routes.others().forEach(secrets::mergeFrom);
         }
         upgrade.recordLevel();
@@ -197,7 +197,7 @@ public final class ClusterMembership implements AutoCloseable {
         NodeCall.Service ofNode = opened.service();
         service.set(call -> {
             if (call.caller().isEmpty() && !call.path().equals(JOIN) && !call.path().equals(PeerProtocol.PATH)) {
-                throw new RefusedCall(RefusedCall.FORBIDDEN, "only nodes of this cluster are answered");
+                throw new RefusedCall(RefusedCall.FORBIDDEN, "only nodes of this cluster may call this port");
             }
             // A removed node may still ask whether it is a member.
             if (call.caller().filter(certificates()::isRevoked).isPresent()
@@ -221,7 +221,7 @@ public final class ClusterMembership implements AutoCloseable {
     static byte[] body(NodeCall call) throws IOException {
         byte[] body = call.body().readNBytes(LARGEST_REQUEST + 1);
         if (body.length > LARGEST_REQUEST) {
-            throw new RefusedCall(RefusedCall.BAD, "nodes send each other " + LARGEST_REQUEST + " bytes at most");
+            throw new RefusedCall(RefusedCall.BAD, "a request between nodes may have " + LARGEST_REQUEST + " bytes at most");
         }
         return body;
     }
@@ -229,9 +229,9 @@ public final class ClusterMembership implements AutoCloseable {
     /**
      * Invites one node.
      *
-     * @param address where others reach this node; asked for when it is alone
-     * @param replaced a node whose place it is to take
-     * @return the token that lets it in, once, for an hour
+     * @param address this node's cluster address, used if it is still standalone
+     * @param replaced the node to replace, if any
+     * @return a single-use token that is valid for an hour
      */
     public synchronized String invite(Optional<NodeAddress> address, Optional<NodeId> replaced) throws IOException {
         if (membership.isEmpty()) {
@@ -261,8 +261,7 @@ public final class ClusterMembership implements AutoCloseable {
             cluster().registry().awaitCurrent();
         } catch (ObjectStoreException.Unavailable e) {
             throw new IllegalArgumentException(
-                    "too few nodes answer to change the cluster's membership; start another one, and try again."
-                            + " If most nodes are lost for good, stop this one and run: spillway cluster recover",
+                    "too few nodes answer to change the cluster's membership; start another one, and try again. If most nodes are permanently lost, stop this one and run: spillway cluster recover",
                     e);
         }
     }
@@ -276,7 +275,7 @@ public final class ClusterMembership implements AutoCloseable {
 
     private void found(NodeAddress address) throws IOException {
         try (ServerSocket _ = new ServerSocket(address.log().port())) {
-            // It is free. The log could not go on without it.
+            // The port that the Raft log needs is free.
         } catch (IOException e) {
             throw new IllegalArgumentException("port " + address.log().port() + " of this machine cannot be used ("
                     + e.getMessage() + "); name another address with --address HOST:PORT, whose next port is free too");
@@ -292,10 +291,10 @@ public final class ClusterMembership implements AutoCloseable {
         membership = Optional.of(new MemberFile("", address, List.of(), ""));
         serve(cluster());
         cluster().found(member(address));
-        LOG.info("this node listens to others at {} and {}", address, address.log());
+        LOG.info("listening for cluster traffic at {} and {}", address, address.log());
     }
 
-    /** Lets a node in that has an invitation, and gives it what all nodes have. */
+    /** Admits an invited node, and sends it the members, its certificate and the shared secrets. */
     private void takeIn(NodeCall call) throws IOException {
         JoinRequest request = JoinRequest.read(call.body());
         int level = cluster().member().levels().current().number();
@@ -323,21 +322,20 @@ public final class ClusterMembership implements AutoCloseable {
         call.answer(200, answer.toByteArray());
     }
 
-    /** What is known of a node of the cluster. */
     public record NodeState(NodeId node, NodeAddress address, boolean leads, boolean answers, long behind,
             int volumes) {}
 
-    /** Whether there are others, or have been. */
+    /** Returns whether this node has founded or joined a cluster. */
     public boolean isTogether() {
         return membership.isPresent();
     }
 
-    /** Whether this node can read and write: alone, or with more than half of all nodes. */
+    /** Returns whether this node can read and write, because it is standalone or has a quorum. */
     public boolean isCurrent() {
         return cluster().member().isCurrent();
     }
 
-    /** All nodes; none if this one is alone. */
+    /** Returns the state of all nodes, or an empty list on a standalone node. */
     public List<NodeState> nodes() {
         ClusterNode own = cluster();
         List<Peer> members = own.member().members();
@@ -356,12 +354,12 @@ public final class ClusterMembership implements AutoCloseable {
         return states;
     }
 
-    /** It changes whenever another node begins to lead. */
+    /** Returns the Raft term, which changes with each new leader. */
     public long term() {
         return cluster().member().term();
     }
 
-    /** Takes a node out, which may be gone already. What only it had is lost. */
+    /** Removes a node, which may be offline. Data stored only on that node is lost. */
     public void remove(NodeId node) throws IOException {
         Peer _ = memberOf(node);
         if (node.equals(identity.node())) {

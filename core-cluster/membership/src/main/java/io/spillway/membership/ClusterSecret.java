@@ -48,7 +48,7 @@ public final class ClusterSecret {
         }
     }
 
-    /** Empty unless the message was encrypted with this secret and context. */
+    /** Decrypts a message, or returns empty unless it was encrypted with this secret and context. */
     Optional<String> decrypt(byte[] message, byte[] context) {
         if (message.length < NONCE_BYTES + TAG_BYTES) {
             return Optional.empty();

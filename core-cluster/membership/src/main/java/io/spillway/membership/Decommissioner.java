@@ -19,7 +19,10 @@ import org.slf4j.LoggerFactory;
 final class Decommissioner {
     private static final Logger LOG = LoggerFactory.getLogger(Decommissioner.class);
 
-    /** Looks whether it is time; only the node that leads does anything, and it never takes itself out. */
+    /**
+     * Removes a drained node or transfers leadership, if either is due. Only the leader acts, and it never removes
+     * itself.
+     */
     void look(ClusterNode own, NodeId self) {
         MemberDirectory directory = own.member();
         if (!directory.leads()) {

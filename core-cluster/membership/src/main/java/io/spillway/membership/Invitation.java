@@ -8,10 +8,10 @@ import java.util.Base64;
 import io.spillway.cluster.link.NodeAddress;
 
 /**
- * What lets one node in, once: {@code HOST:PORT/...}, with the certificate that the inviting node must show, and a secret.
+ * A single-use join token, written as {@code HOST:PORT/...}, with a CA fingerprint and a secret.
  *
- * @param node where to ask
- * @param authority by which its certificate is known
+ * @param node the inviting node
+ * @param authority the fingerprint of the cluster's CA
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by matches alone
 record Invitation(NodeAddress node, byte[] authority, byte[] secret) {

@@ -12,7 +12,7 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.RefusedCall;
 
-/** The invitations of this node that no node has used up. They are forgotten when it ends. */
+/** This node's unused invitations, which are lost on restart. */
 final class Invitations {
     private static final Duration GOOD_FOR = Duration.ofHours(1);
 

@@ -109,8 +109,8 @@ record JoinRequest(byte[] secret, NodeId node, NodeAddress address, int newest, 
 
     private static RefusedCall belongsTo(NodeId owner) {
         return new RefusedCall(RefusedCall.CONFLICT,
-                "its volumes are those of node " + owner
-                        + ". If that is one of these nodes, make the invitation with: spillway node replace " + owner
-                        + ". Else name empty folders as volumes");
+                "its volumes belong to node " + owner
+                        + ". If that node is a member, create the invitation with: spillway node replace " + owner
+                        + ". Otherwise name empty folders as volumes");
     }
 }

@@ -9,34 +9,34 @@ import java.util.concurrent.locks.LockSupport;
 import io.spillway.cluster.link.NodeClient;
 import io.spillway.cluster.link.RefusedCall;
 
-/** Carries admin requests and another site's calls to the root's leader, and answers them there. */
+/** Forwards admin requests and calls from the other site to the root group's leader, and handles them there. */
 public final class LeaderForwarding {
     static final String ADMIN = "/administration";
     static final String SITE = "/site";
-    /** How long another node may take to lead when the one that did is gone. */
+    /** How long to wait for a new leader to be elected. */
     private static final Duration ELECTION = Duration.ofSeconds(5);
     private static final Duration ADMINISTRATION = Duration.ofMinutes(2);
-    /** Another site that listens is answered after 20 seconds at the latest, and has given up after a minute. */
+    /** The other site's long poll returns within 20 seconds, and that site times out after a minute. */
     private static final Duration OTHER_SITE = Duration.ofMinutes(1);
 
     private final ClusterMembership nodes;
     private volatile AdminRequestHandler administration = _ -> {
-        throw new RefusedCall(RefusedCall.BUSY, "this node starts");
+        throw new RefusedCall(RefusedCall.BUSY, "this node is starting");
     };
     private volatile OfSite site = _ -> {
-        throw new RefusedCall(RefusedCall.BUSY, "this node starts");
+        throw new RefusedCall(RefusedCall.BUSY, "this node is starting");
     };
 
     LeaderForwarding(ClusterMembership nodes) {
         this.nodes = nodes;
     }
 
-    /** Answers calls of another site that have come to other nodes, when this one leads. */
+    /** Handles, on the leader, calls from the other site that followers forward. */
     public interface OfSite {
         byte[] answer(byte[] call) throws IOException;
     }
 
-    /** Has requests of other nodes' administration APIs carried out here, when this node leads. */
+    /** Sets the handler of admin requests that are forwarded to this node. */
     public void administeredBy(AdminRequestHandler own) {
         administration = own;
     }
@@ -46,10 +46,9 @@ public final class LeaderForwarding {
     }
 
     /**
-     * Has the node that leads answer a request to the administration API. If that one is gone, this waits a while for another one to
-     * lead.
+     * Forwards an admin request to the leader, waiting briefly for an election if necessary.
      *
-     * @return empty if this node answers it: it leads, or nobody does
+     * @return empty if this node must handle it, because it is the leader or there is none
      */
     public Optional<AdminRequestHandler.Answer> elsewhere(AdminRequestHandler.Request request) throws IOException {
         long end = System.nanoTime() + ELECTION.toNanos();
@@ -73,14 +72,14 @@ public final class LeaderForwarding {
         }
     }
 
-    /** Has the node that leads answer a call of another site. Such a call may be made twice. */
+    /** Forwards a call from the other site to the leader. The call may be delivered twice. */
     public byte[] askForSite(byte[] call) throws IOException {
         return nodes.routes().leader()
                 .orElseThrow(() -> new IOException("the cluster has no leader now; try again in a moment"))
                 .call("POST", SITE, call, OTHER_SITE);
     }
 
-    /** That it cannot be answered now is nothing to look after here: the other site hears why, and tries again. */
+    /** Handles a forwarded site call. A failure is not logged here: the other site gets the reason and retries. */
     byte[] answerSite(byte[] call) throws RefusedCall {
         try {
             return site.answer(call);

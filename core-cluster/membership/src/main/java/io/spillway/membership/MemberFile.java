@@ -14,12 +14,12 @@ import io.spillway.cluster.datadirectory.PrivateFile;
 import io.spillway.cluster.link.NodeAddress;
 
 /**
- * What a data directory knows of its node's place among others, in the file {@code cluster/member}. A node that is alone has none.
+ * A node's membership, stored in {@code cluster/member}; a standalone node has none.
  *
- * @param name of it as a member; empty if that is the id of the node
- * @param address where the others reach this node
- * @param joining the nodes that it still has to join; empty once it has
- * @param replaced the member whose place it then takes; empty for none
+ * @param name its member name; empty if that is its node ID
+ * @param address its cluster address
+ * @param joining the nodes to join; empty once it has joined
+ * @param replaced the member that it replaces; empty for none
  */
 record MemberFile(String name, NodeAddress address, List<NodeAddress> joining, String replaced) {
     static final String FOLDER = "cluster";
@@ -46,7 +46,7 @@ record MemberFile(String name, NodeAddress address, List<NodeAddress> joining, S
                     new MemberFile(lines.getProperty("name", ""), NodeAddress.parse(lines.getProperty("address", "")),
                             addresses(lines.getProperty("joining", "")), lines.getProperty("replaced", "")));
         } catch (IllegalArgumentException e) {
-            throw new IOException(file + " is damaged (" + e.getMessage() + "); put back a good copy", e);
+            throw new IOException(file + " is damaged (" + e.getMessage() + "); restore it from a backup", e);
         }
     }
 

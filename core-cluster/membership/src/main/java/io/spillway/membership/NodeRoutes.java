@@ -127,7 +127,7 @@ public final class NodeRoutes {
         return otherMembers().map(GroupMember::addressOf).map(membership::client).toList();
     }
 
-    /** Another node that leads; empty if this one does, or nobody. */
+    /** Returns a client of the leader; empty if this node is the leader or there is none. */
     Optional<NodeClient> leader() {
         return membership.cluster().member().leader().filter(_ -> !membership.cluster().member().leads())
                 .flatMap(name -> otherMembers().filter(member -> member.name().equals(name)).findFirst())

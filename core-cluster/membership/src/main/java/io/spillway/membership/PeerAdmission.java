@@ -30,7 +30,7 @@ final class PeerAdmission implements NodeCall.Service {
     private final InstantSource clock;
     private @Nullable Lease lease;
 
-    /** A node's turn to join. It ends early when the members change. */
+    /** One node's exclusive permission to join. It ends early when the members change. */
     private record Lease(NodeAddress holder, String invitation, Set<String> members, Instant until) {}
 
     PeerAdmission(ClusterMembership nodes, Invitations invitations, ClusterSecret secret, InstantSource clock) {

@@ -29,7 +29,10 @@ public final class PendingReads {
         });
     }
 
-    /** Waits until all nodes that answer have stored them. A node that is down has lost its notes, and must not stop policies. */
+    /**
+     * Waits until all reachable nodes have flushed their read statistics. A node that is down has lost them, and must
+     * not block policies.
+     */
     public void store() {
         storeOwn();
         if (!membership.isTogether() || !membership.cluster().member().levels().current().isAtLeast(FormatLevel.V25)) {

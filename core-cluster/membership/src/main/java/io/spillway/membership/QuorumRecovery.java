@@ -29,7 +29,7 @@ import io.spillway.cluster.link.RefusedCall;
  * quorum of their own.
  */
 public final class QuorumRecovery {
-    /** Answers retirement tokens to anyone, one per line. */
+    /** This path serves the retirement tokens without authentication, one per line. */
     static final String RETIRED = "/retired";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);

@@ -24,7 +24,10 @@ final class Revocations {
 
     private Revocations() {}
 
-    /** Records by authority, so that nodes can return under their ids after a restore or recovery. */
+    /**
+     * Updates the revocation list. Records are kept per CA, so that nodes can reuse their IDs after a restore or
+     * recovery.
+     */
     static void update(MemberDirectory directory, NodeCertificates certificates) {
         String prefix = "certificates/" + HexFormat.of().formatHex(certificates.fingerprint()) + "/";
         long term = directory.term();

@@ -73,28 +73,31 @@ final class SecretReplication {
     private record Sent(long time, byte[] bytes) {}
 
     /**
-     * Takes over what is newer, and every key that is not here. Only the mark of a key that was destroyed takes one away: whoever
-     * sends these files may have been away when a key was made.
+     * Adopts newer and missing files. Only a tombstone removes a key, since the sender may have been offline when the
+     * key was created.
      *
-     * @return whether anything has changed
+     * @return whether anything changed
      */
     boolean merge(byte[] all) throws IOException {
         Map<String, Sent> files = sent(all);
         Path master = data.resolve(MASTER_KEY);
         if (files.containsKey(MASTER_KEY) && Files.exists(master)
                 && !MasterKey.opens(files.get(MASTER_KEY).bytes, Files.readAllBytes(master))) {
-            // Somebody has put back an old copy there. Here it would leave secrets that nobody can open.
+            // The sender has an outdated master key, which would make this node's secrets unreadable.
             files.remove(MASTER_KEY);
         }
         return take(files);
     }
 
-    /** The same with any newer master key, for a node whose own one opens nothing. */
+    /** Merges the files and accepts any newer master key, for a node whose own master key is outdated. */
     boolean catchUp(byte[] all) throws IOException {
         return take(sent(all));
     }
 
-    /** The master key comes last by its name: until then, the former one is there for the files that it seals. */
+    /**
+     * Writes the files in name order, which puts the master key last, so that the old one stays until its files are
+     * replaced.
+     */
     private boolean take(Map<String, Sent> files) throws IOException {
         boolean changed = false;
         for (Map.Entry<String, Sent> file : files.entrySet()) {
@@ -141,7 +144,7 @@ final class SecretReplication {
             long time = in.readLong();
             int length = in.readInt();
             if (length < 0 || length > LARGEST || name.contains("..")) {
-                throw new IOException("the other node sends no shared files");
+                throw new IOException("the other node sent malformed key files");
             }
             byte[] bytes = new byte[length];
             in.readFully(bytes);
@@ -150,7 +153,7 @@ final class SecretReplication {
         return files;
     }
 
-    /** Whether another node has exactly what is here; when the files were written may differ. */
+    /** Returns whether another node's files have the same contents, ignoring timestamps. */
     boolean isSame(byte[] theirs) throws IOException {
         return contents(theirs).equals(contents(read()));
     }

@@ -33,7 +33,7 @@ public final class SharedSecrets {
         void run() throws IOException;
     }
 
-    /** Runs after another node has changed the files. */
+    /** Sets the listener that runs after another node has changed the files. */
     public void whenFilesChange(Step reading) {
         newFiles = reading;
     }
@@ -45,10 +45,9 @@ public final class SharedSecrets {
     }
 
     /**
-     * Has the other nodes get the shared files as they are now. A key that stood on one node alone would be lost with it, and with the
-     * key all that it encrypts.
+     * Replicates the shared files, since losing the only node with a key would lose all data that the key encrypts.
      *
-     * @throws IOException if more than half of the nodes do not have them then
+     * @throws IOException if they did not reach a majority
      */
     public void spread() throws IOException {
         if (!nodes.isTogether()) {
@@ -62,7 +61,7 @@ public final class SharedSecrets {
                 byte[] _ = other.call("POST", CHANGED, all, TIMEOUT);
                 have++;
             } catch (IOException e) {
-                LOG.warn("node at {} has not got the newest keys, and asks for them later: {}", other.address(),
+                LOG.warn("the node at {} did not receive the newest keys, and will fetch them later: {}", other.address(),
                         e.getMessage());
             }
         }
@@ -72,9 +71,9 @@ public final class SharedSecrets {
     }
 
     /**
-     * Has this node and all others get the newest of the shared files.
+     * Synchronises the newest shared files across all nodes.
      *
-     * @throws IOException if one of them does not answer, or has other files then
+     * @throws IOException if a node is unreachable or still has different files
      */
     public void unite() throws IOException {
         List<NodeClient> others = nodes.routes().others();
@@ -93,13 +92,16 @@ public final class SharedSecrets {
         }
     }
 
-    /** For a node whose master key does not open what the directory has: it was renewed while this one joined. */
+    /**
+     * Fetches the master key from peers, for a node that joined during a rotation and cannot decrypt the stored
+     * secrets.
+     */
     public void takeMasterKey() {
         for (NodeClient other : nodes.routes().others()) {
             try {
                 boolean _ = files.catchUp(other.call("GET", FILES, new byte[0], TIMEOUT));
             } catch (IOException e) {
-                LOG.info("the node at {} gives no master key now: {}", other.address(), e.getMessage());
+                LOG.info("cannot fetch the master key from the node at {}: {}", other.address(), e.getMessage());
             }
         }
     }
@@ -115,7 +117,7 @@ public final class SharedSecrets {
 
     void look() {
         try {
-            // Whoever begins to lead may have been away when a key was made.
+            // A new leader may have been offline when a key was created.
             (nodes.cluster().member().leads() ? nodes.routes().others() : nodes.routes().leader().stream().toList())
                     .forEach(this::mergeFrom);
         } catch (RuntimeException e) {

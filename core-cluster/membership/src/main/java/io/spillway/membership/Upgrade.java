@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /** Raises the format level once every node runs a release that supports it. Any node can do so, also beside an older leader. */
 public final class Upgrade {
-    /** Answers the highest level that a node supports. */
+    /** This path serves the highest format level that a node supports. */
     static final String SUPPORTED = "/format-level";
     private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -74,7 +74,7 @@ public final class Upgrade {
             return Integer.valueOf(new String(nodes.client(node.address()).call("GET", SUPPORTED, new byte[0], TIMEOUT),
                     StandardCharsets.US_ASCII));
         } catch (IOException e) {
-            // The release of format 23 does not know the question.
+            // A release of format 23 does not have this path.
             return e instanceof RefusedCall refused && refused.status() == RefusedCall.NOT_FOUND
                     ? Integer.valueOf(FormatLevel.BASE.number())
                     : null;
@@ -96,7 +96,7 @@ public final class Upgrade {
         return status();
     }
 
-    /** Has this node's identity file name the level in force. */
+    /** Writes the current format level to this node's identity file. */
     synchronized void recordLevel() throws IOException {
         FormatLevel level = nodes.cluster().member().levels().current();
         if (identity.format() < level.number()) {

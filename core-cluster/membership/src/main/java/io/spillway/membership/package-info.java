@@ -1,5 +1,6 @@
 /**
- * Cluster membership: inviting, joining and removing nodes, the secrets that all nodes share, and rolling upgrades.
+ * Cluster membership. {@code ClusterMembership} invites, admits and removes nodes, {@code SharedSecrets} replicates key
+ * files between them, and {@code Upgrade} raises the format level after a rolling upgrade.
  */
 @NullMarked
 package io.spillway.membership;

@@ -37,7 +37,7 @@ import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Visit;
 import io.spillway.dashboard.Words;
 
-/** Which machine or disk needs somebody? */
+/** Serves the page for the health and maintenance of nodes and volumes. */
 @Controller("/nodes")
 @ExecuteOn(TaskExecutors.BLOCKING)
 @Produces(Visit.HTML)
@@ -56,7 +56,7 @@ public class NodePages {
         return Visit.show(out -> JtenodesGenerated.render(out, null, visit, nodes));
     }
 
-    /** Empties a node or volume, or keeps others away from it. */
+    /** Changes the state of a node or volume, for example to draining or locked. */
     @Post("/{id}/{mark}")
     HttpResponse<String> mark(HttpRequest<?> request, @PathVariable String id, @PathVariable String mark)
             throws UnreachableException, RefusedException {
@@ -111,12 +111,12 @@ public class NodePages {
         return Visit.again();
     }
 
-    /** What the page says. */
+    /** The view model of the Nodes page. */
     public record Nodes(ClusterAnswer cluster, Optional<GroupsAnswer> groups, ServicesAnswer services,
             List<JobAnswer> jobs, UpgradeAnswer upgrade,
             Optional<RedundancyAnswer> redundancy) {
 
-        /** What the loss of more nodes would mean. */
+        /** Describes the effect of further node failures. */
         public String outlook() {
             if (cluster.outlook().isPresent()) {
                 return cluster.outlook().get();

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Charts(InsightsAnswer answer, String bucket, boolean byObjects, Places places) {
 
-    /** In percent; keeps a small share visible. */
+    /** This minimum width, in percent, keeps a small segment visible. */
     private static final double THINNEST = 0.8;
 
     public record Segment(@Nullable String target, String x, String width) {}

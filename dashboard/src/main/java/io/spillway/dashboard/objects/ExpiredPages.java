@@ -27,13 +27,13 @@ import io.spillway.admin.call.ObjectCalls;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Visit;
 
-/** What have rules deleted in a bucket, and can it come back? */
+/** Lists and restores the objects that rules have expired in a bucket. */
 @Controller("/objects")
 @ExecuteOn(TaskExecutors.BLOCKING)
 @Produces(Visit.HTML)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class ExpiredPages {
-    /** What rules have expired, which can be brought back for a while. */
+    /** Lists the expired objects that can still be restored. */
     @Get("/{bucket}/expired")
     HttpResponse<String> expired(HttpRequest<?> request, @PathVariable String bucket,
             @Nullable @QueryValue String from) throws UnreachableException, RefusedException {
@@ -43,7 +43,7 @@ public class ExpiredPages {
         return Visit.show(out -> JteexpiredGenerated.render(out, null, visit, expired));
     }
 
-    /** Brings back one version, or without one all that rules have deleted of the key. */
+    /** Restores one version, or all expired versions of the key if none is given. */
     @Post("/{bucket}/restore")
     HttpResponse<String> restore(HttpRequest<?> request, @PathVariable String bucket, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
@@ -62,7 +62,7 @@ public class ExpiredPages {
         return Visit.again();
     }
 
-    /** Somebody has looked at what the brake holds. */
+    /** Approves the deletions that the brake has blocked. */
     @Post("/{bucket}/allow")
     HttpResponse<String> allow(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
@@ -70,9 +70,9 @@ public class ExpiredPages {
         return Visit.again();
     }
 
-    /** Some of what rules have expired in a bucket. */
+    /** One page of a bucket's expired objects. */
     public record Expired(String bucket, ExpiredAnswer page) {
-        /** The next page; only where there is one. */
+        /** Returns the URL of the next page, which must exist. */
         public String next() {
             return "/objects/" + bucket + "/expired?from=" + AdminClient.encode(String.valueOf(page.next()));
         }

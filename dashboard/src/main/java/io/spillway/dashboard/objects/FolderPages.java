@@ -53,7 +53,7 @@ public class FolderPages {
      * @param page null while a scan is pending, or if there is a {@code problem}
      */
     public record Listing(Folder folder, @Nullable FolderAnswer page, Places places, String problem) {
-        /** What the policy will do, in a few words. */
+        /** Briefly describes the policy's next action on the object. */
         public String step(ListingAnswer.Entry object) {
             if (object.moving()) {
                 return object.target() != null && object.here() ? "local copy awaits release" : "moving";

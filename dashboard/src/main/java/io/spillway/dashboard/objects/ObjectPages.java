@@ -48,14 +48,14 @@ import io.spillway.dashboard.Places.Part;
 import io.spillway.dashboard.Visit;
 import io.spillway.dashboard.Words;
 
-/** Where is it, why, and what next? */
+/** Serves the pages that explain an object's location, history and permissions. */
 @Controller("/objects")
 @ExecuteOn(TaskExecutors.BLOCKING)
 @Produces(Visit.HTML)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class ObjectPages {
 
-    /** Who can reach the bucket, and a form to test a request. */
+    /** Shows who can access the bucket, and a form to test a request. */
     @Get("/{bucket}/access")
     HttpResponse<String> access(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
@@ -66,7 +66,7 @@ public class ObjectPages {
         return Visit.show(out -> JteaccessGenerated.render(out, null, visit, access, field));
     }
 
-    /** One object, or a version of it: where its bytes are, why, and what comes next. Of one that is gone, how it comes back. */
+    /** Shows a version's location, its cause and the next action. For a deleted object, shows how to restore it. */
     @Get("/{bucket}/object")
     @PageAccess.ForTenants
     HttpResponse<String> object(HttpRequest<?> request, @PathVariable String bucket, @QueryValue String key,
@@ -94,7 +94,7 @@ public class ObjectPages {
 
             return Visit.show(out -> JtegoneGenerated.render(out, null, visit, new Gone(bucket, key, story)));
         }
-        // Asked last, so that it knows of the move that brought the bytes where they are.
+        // The history is fetched last, so that it includes the move that produced this placement.
         HistoryAnswer history = visit.call(ObjectCalls.history(query));
         List<TargetAnswer> all = List.of(visit.call(TargetCalls.list()));
         Explained object = new Explained(placement, history, version == null, Places.of(all),
@@ -130,7 +130,7 @@ public class ObjectPages {
         RecallAnswer answer = PageAccess.visit(request)
                 .call(RecallCalls.recallObject(bucket, form.getOrDefault("key", "")));
         if (answer.busy() > 0) {
-            throw new RefusedException("Another move of this object is under way. Ask again when it is over.", 409);
+            throw new RefusedException("Another move of this object is in progress. Try again when it has finished.", 409);
         }
         return Visit.again();
     }
@@ -139,11 +139,9 @@ public class ObjectPages {
         return new ObjectLink(bucket, key, version).to("object");
     }
 
-    /**
-     * An object that clients do not see any more, and what is known of that.
-     */
+    /** The view model of a deleted object. */
     public record Gone(String bucket, String key, HistoryAnswer history) {
-        /** Whether a rule has hidden it behind a delete marker, or somebody else has. */
+        /** Returns whether a rule deleted the object, as opposed to a client. */
         public boolean byRule() {
             return history.deleted() == null
                     || history.expired().stream().anyMatch(ExpiredAnswer.Expired::marked);
@@ -156,10 +154,10 @@ public class ObjectPages {
     }
 
     /**
-     * An object with its story.
+     * The view model of an object.
      *
-     * @param current whether it is the version that clients get if they name none
-     * @param troubles of targets that cannot be relied on now
+     * @param current whether this is the current version
+     * @param troubles the state of each target that is not in service
      */
     public record Explained(PlacementAnswer placement, HistoryAnswer history, boolean current, Places places,
             Map<String, String> troubles) {
@@ -177,7 +175,7 @@ public class ObjectPages {
                     .flatMap(Stream::ofNullable).map(PlacementAnswer.Remote::target).distinct().toList();
         }
 
-        /** The targets that hold bytes of it, both of a pair. */
+        /** Returns the targets that hold the object's data, including both mirrors of a pair. */
         public List<String> targets() {
             return pointers().stream().flatMap(pointer -> Places.members(pointer).stream()).distinct().toList();
         }
@@ -186,7 +184,7 @@ public class ObjectPages {
             return placement.metachunks().stream().allMatch(Explained::isHere);
         }
 
-        /** Each byte once, here if it is here. */
+        /** Splits the object's bytes by location, counting data that is also local as local. */
         public Band band() {
             long here = placement.metachunks().stream().filter(Explained::isHere)
                     .mapToLong(PlacementAnswer.Metachunk::length).sum();
@@ -223,7 +221,7 @@ public class ObjectPages {
                     : "Its data is in " + there + " only. A read fetches it from there.";
         }
 
-        /** Why they are there. */
+        /** Explains why the data is in its current location. */
         public String why() {
             HistoryAnswer.Transition last = history.last();
             if (last == null) {
@@ -233,21 +231,21 @@ public class ObjectPages {
                     ? last.movement().startsWith("copy") ? "its bucket is protected" : "it was requested"
                     : "of rule \"%s\" of policy %s, version %d".formatted(last.rule(), last.policy(), last.version());
             String move = last.movement().equals("recall")
-                    ? "It was to come back"
+                    ? "It was to be recalled"
                     : "It was to go to "
                             + Words.list(Places.members(last.movement().replaceFirst("^\\w+ to ", "")));
             return switch (last.state()) {
                 case "abandoned" -> move + " because " + cause + ". The move was abandoned: " + last.reason() + ".";
-                case "recalled" -> "It came back because " + cause + ", at " + Words.when(last.proven() == null
+                case "recalled" -> "It was recalled because " + cause + ", at " + Words.when(last.proven() == null
                         ? last.planned()
                         : last.proven()) + ".";
-                case "committed", "released" -> "It went there because " + cause + ", at "
+                case "committed", "released" -> "It was moved there because " + cause + ", at "
                         + Words.when(last.proven() == null ? last.planned() : last.proven()) + ".";
-                default -> "It is on its way because " + cause + ".";
+                default -> "It is being moved because " + cause + ".";
             };
         }
 
-        /** What comes next, and what holds it up. */
+        /** Describes the next policy action, and what delays it. */
         public String next() {
             String remedy = history.remedy(placement);
             if (remedy != null) {
@@ -283,13 +281,13 @@ public class ObjectPages {
                                     + outlook.waitsFor() + ".");
         }
 
-        /** What it costs to read its bytes; empty if they are here, or nobody knows. */
+        /** Returns the cost of reading the object, or an empty string if it is local or the price is unknown. */
         public String price() {
             HistoryAnswer.Cost cost = history.reading();
             return cost == null ? "" : Words.money(cost.amount(), cost.currency(), cost.complete());
         }
 
-        /** Whether asking for its bytes would change anything. */
+        /** Returns whether the object can be recalled. */
         public boolean canComeBack() {
             return current && !targets().isEmpty() && !isLost();
         }

@@ -48,7 +48,7 @@ public record SelectionRecall(Visit visit, List<ObjectLink> objects, List<Object
             return bytes;
         }
 
-        /** Empty if no price is known. */
+        /** Returns the formatted cost, or an empty string if no price is known. */
         public String price() {
             return byCurrency.entrySet().stream().map(sum -> Words.money(sum.getValue(), sum.getKey(), complete))
                     .collect(Collectors.joining(" and "));

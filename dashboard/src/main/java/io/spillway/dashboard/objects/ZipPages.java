@@ -33,7 +33,7 @@ import io.spillway.dashboard.Visit;
 @Produces(Visit.HTML)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class ZipPages {
-    /** Each waits for one round trip, so those beyond this were abandoned. */
+    /** A selection is kept for only one round trip, so more than this many means that they were abandoned. */
     private static final int MAX_WAITING = 32;
 
     private final Map<String, Call<InputStream>> waiting = new ConcurrentHashMap<>();

@@ -30,7 +30,7 @@ import io.spillway.policy.scope.Scope;
  */
 public record Destination(Optional<PolicyAnswer> policy, String account, List<String> buckets) {
 
-    /** At least one; new policies first. An empty bucket name stands for all buckets. */
+    /** Returns at least one destination, with new policies first. An empty bucket name means all buckets. */
     static List<Destination> of(Visit visit, List<PolicyAnswer> policies, String bucket)
             throws UnreachableException, RefusedException {
         Set<PolicyAnswer> governing = new LinkedHashSet<>();

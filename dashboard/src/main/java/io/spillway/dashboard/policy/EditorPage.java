@@ -53,7 +53,7 @@ import io.spillway.dashboard.Visit;
 import io.spillway.dashboard.Words;
 import io.spillway.policy.lifecycle.LifecycleConversion;
 
-/** What would this policy touch? The text is checked while somebody types, and planned when the typing rests. */
+/** Serves the policy editor, which validates the text as the user types and plans it when typing pauses. */
 @Controller("/editor")
 @ExecuteOn(TaskExecutors.BLOCKING)
 @Produces(Visit.HTML)
@@ -130,7 +130,7 @@ public class EditorPage {
         return Visit.show(out -> JtesheetGenerated.render(out, null, policy.text()));
     }
 
-    /** Begins the bill of the text. The one of an older text is forgotten first, or this one would wait for it. */
+    /** Starts a cost estimate. The previous one is discarded first, or the new one would queue behind it. */
     @Post("/bill")
     HttpResponse<String> bill(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
@@ -146,7 +146,7 @@ public class EditorPage {
         HttpResponse<String> get() throws UnreachableException, RefusedException;
     }
 
-    /** Somebody may have gone on writing since the text was found in order. That is no error: the next look follows. */
+    /** Shows a 400 as an ordinary message: the text may have changed since validation, and will be checked again. */
     private static HttpResponse<String> ofAText(Answer answer) throws UnreachableException, RefusedException {
         try {
             return answer.get();
@@ -178,7 +178,7 @@ public class EditorPage {
         }
     }
 
-    /** The plan of an older text is forgotten first, or this one would wait for it. */
+    /** Starts a plan. The previous one is discarded first, or the new one would queue behind it. */
     @Post("/plan")
     HttpResponse<String> plan(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
@@ -201,14 +201,14 @@ public class EditorPage {
         return Visit.show(out -> JteplanGenerated.render(out, null, visit, plan, price));
     }
 
-    /** What the moves cost once; empty if that is not known. */
+    /** Returns the formatted one-off cost of the moves, or an empty string if it is unknown. */
     private static String price(BillAnswer bill) {
         return bill.state().equals("done") && bill.total().complete() && bill.moved().objects() > 0
                 ? Words.money(bill.total().oneOff(), bill.currency(), true)
                 : "";
     }
 
-    /** Where the button stands beside a text, that text has to be the planned one. */
+    /** Applies a plan. If the form includes the policy text, it must match the planned text. */
     @Post("/plans/{id}/apply")
     HttpResponse<String> apply(HttpRequest<?> request, @PathVariable String id, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
@@ -220,7 +220,7 @@ public class EditorPage {
         return Visit.go(plan.next() == null ? "/policies" : "/policies/" + plan.policy());
     }
 
-    /** Browsers send line ends of their own. */
+    /** Returns the policy text, with the browser's CRLF line endings normalized. */
     private static String text(Map<String, String> form) {
         return form.getOrDefault("text", "").replace("\r\n", "\n");
     }
@@ -230,7 +230,7 @@ public class EditorPage {
         return plan.next() != null && plan.rules().stream().anyMatch(rule -> BillAnswer.deletes(rule.action()));
     }
 
-    /** What the apply button asks first; null for nothing. */
+    /** Returns the apply button's confirmation prompt, or null if none is needed. */
     public static @Nullable String question(PlanAnswer plan) {
         String effects = (deletes(plan) ? "This policy deletes objects. " : "")
                 + plan.irreversible().map(locks -> locks + " ").orElse("");

@@ -32,7 +32,7 @@ import io.spillway.dashboard.Visit;
 import io.spillway.dashboard.Words;
 import io.spillway.dashboard.objects.SelectionRecall;
 
-/** Which rules are in force, when they run, and what came of it. */
+/** Serves the pages of active policies, their schedules and their runs. */
 @Controller("/policies")
 @ExecuteOn(TaskExecutors.BLOCKING)
 @Produces(Visit.HTML)
@@ -110,7 +110,7 @@ public class PolicyPages {
         return Visit.go("/work");
     }
 
-    /** Plans the end of a policy; the plan has the button that ends it. */
+    /** Plans the removal of a policy, for the user to confirm. */
     @Post("/{name}/end")
     HttpResponse<String> end(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
@@ -129,7 +129,7 @@ public class PolicyPages {
         }
     }
 
-    /** What a run found, in a few words. */
+    /** Briefly summarises the result of a policy run. */
     public static String found(RunAnswer run) {
         if (run.problem() != null) {
             return "ended early: " + run.problem();

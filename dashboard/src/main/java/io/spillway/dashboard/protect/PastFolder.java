@@ -19,7 +19,7 @@ public record PastFolder(String home, Instant asOf, String prefix) {
     private static final DateTimeFormatter FIELD = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS",
             Locale.ROOT);
 
-    /** To the second, since a rollback's moment is chosen to the second. */
+    /** Formats a time to the second, the precision at which a rollback's time is chosen. */
     public static String exact(Instant at) {
         return EXACT.format(at.atZone(ZoneId.systemDefault()));
     }
@@ -33,7 +33,7 @@ public record PastFolder(String home, Instant asOf, String prefix) {
         return home + "/objects?asOf=" + asOf + "&prefix=" + AdminClient.encode(folder);
     }
 
-    /** Where to post for the plan of a rollback of one key, or else of all keys that begin so. */
+    /** Returns the URL that plans a rollback of one key, or of a prefix. */
     public String restore(String keys, boolean exact) {
         return home + "/rollbacks?to=" + asOf
                 + (keys.isEmpty() ? "" : (exact ? "&key=" : "&prefix=") + AdminClient.encode(keys));

@@ -39,8 +39,8 @@ import io.spillway.dashboard.Visit;
 import io.spillway.policy.TimeText;
 
 /**
- * What would a bucket lose with this site, what has changed in it, and how does it get back? A bucket's address has its qualified
- * name, because alarms of all namespaces link to it.
+ * Serves the pages of bucket protection, history and rollback. Their URLs have the bucket's qualified name, because
+ * alarms of all namespaces link to them.
  */
 @Controller("/protection")
 @ExecuteOn(TaskExecutors.BLOCKING)

@@ -37,13 +37,13 @@ import io.spillway.dashboard.Places;
 import io.spillway.dashboard.Visit;
 import io.spillway.dashboard.Words;
 
-/** Can I rely on this place? */
+/** Serves the page that lists, probes and maintains targets. */
 @Controller("/targets")
 @ExecuteOn(TaskExecutors.BLOCKING)
 @Produces(Visit.HTML)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class TargetPages {
-    /** A probe of a target that answers is over in a blink; one that hangs takes half a minute. */
+    /** A probe of a healthy target ends almost at once; one that hangs takes half a minute. */
     private static final long PROBE_POLL_MILLIS = 100;
 
     @Get
@@ -91,7 +91,7 @@ public class TargetPages {
         return Visit.show(out -> JteprobeGenerated.render(out, null, ended));
     }
 
-    /** A part of the page of its own, since it may have to wait for targets. */
+    /** Serves the retention gaps as a separate fragment, because they may have to wait for targets. */
     @Get("/retention-gaps")
     HttpResponse<String> retentionGaps(HttpRequest<?> request) throws UnreachableException, RefusedException {
         List<RetentionGapAnswer> gaps = List

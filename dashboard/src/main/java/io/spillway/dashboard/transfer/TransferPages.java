@@ -42,7 +42,7 @@ import io.spillway.dashboard.Visit;
 @Produces(Visit.HTML)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class TransferPages {
-    /** Names of each kind on a page. */
+    /** A page lists this many findings of each kind. */
     public static final int SHOWN = 100;
     private static final int BAD_REQUEST = 400;
 
@@ -143,7 +143,7 @@ public class TransferPages {
 
     /** A transfer, with the names of its findings if the visitor may see them. */
     public record Shown(TransferAnswer job, Optional<ActivityAnswer> activity, List<FindingAnswer> findings) {
-        /** Whether its page changes by itself. */
+        /** Returns whether the transfer is planning or running, so that its page must refresh. */
         public static boolean isBusy(TransferAnswer job) {
             return job.state().equals("planning") || job.state().equals("running");
         }

@@ -72,7 +72,7 @@ public final class DryRuns {
         return new Result(event, outcome, Base64.getEncoder().encodeToString(output.kept.toByteArray()), output.bytes);
     }
 
-    /** Of the first trigger that covers the object, or else of the first on any bucket. */
+    /** Returns the event of the first trigger that covers the object, or else of the first bucket trigger. */
     private static String event(Deployment function, ObjectRef object) {
         Map<String, String> events = new LinkedHashMap<>();
         for (Trigger trigger : function.triggers()) {

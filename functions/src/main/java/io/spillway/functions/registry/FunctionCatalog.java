@@ -70,7 +70,7 @@ public final class FunctionCatalog implements Deployments {
         return snapshot().records.functions;
     }
 
-    /** Newest first; empty if the function does not exist or cannot be read. */
+    /** Returns the versions newest first, or none if the function is missing or unreadable. */
     public List<FunctionVersion> versions(FunctionId id) {
         return Json.read(rows, id.account() + "/" + VERSIONS + id.name(), FunctionVersion[].class).map(Arrays::asList)
                 .orElseGet(() -> readCurrent(id).stream().toList());
@@ -136,7 +136,7 @@ public final class FunctionCatalog implements Deployments {
                 triggers.put(id, version.settings().triggers(id.account().namespace()));
                 return version;
             } catch (FunctionException _) {
-                // A later release wrote it. Other accounts must go on.
+                // A later release wrote this version. Other accounts' functions must keep working.
                 return FunctionVersion.DAMAGED;
             }
         });
@@ -149,7 +149,7 @@ public final class FunctionCatalog implements Deployments {
 
     private static List<Trigger> triggers(FunctionVersion version, List<Trigger> declared, List<ContainerName> owned) {
         if (version.equals(FunctionVersion.DAMAGED)) {
-            // It may have redacted or validated any of them, so all fail closed.
+            // The function may have redacted or validated any of the account's buckets, so all fail closed.
             return owned.stream().flatMap(
                     bucket -> Stream.<Trigger>of(new Trigger.Get(bucket, "", ""), new Trigger.Put(bucket, "", "")))
                     .toList();

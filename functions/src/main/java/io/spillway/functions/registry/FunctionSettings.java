@@ -57,7 +57,7 @@ public record FunctionSettings(List<String> on, String filter, String role, Map<
         return triggers;
     }
 
-    /** Empty for a schedule. */
+    /** Returns the trigger's bucket, or empty for a schedule. */
     public static Optional<ContainerName> bucket(Trigger trigger) {
         return switch (trigger) {
             case Trigger.Event event -> Optional.of(event.bucket());

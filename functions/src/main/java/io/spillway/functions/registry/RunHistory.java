@@ -133,13 +133,13 @@ public final class RunHistory {
         return report.totals.isEmpty() ? "" : Json.encode(report);
     }
 
-    /** Of all nodes that answer, by {@code ACCOUNT/NAME}. */
+    /** Returns the totals of all reachable nodes, by {@code ACCOUNT/NAME}. */
     public Map<String, Totals> totals() {
         return reports("").flatMap(report -> report.totals.entrySet().stream())
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Totals::plus));
     }
 
-    /** Of all nodes that answer, newest first. */
+    /** Returns the function's runs on all reachable nodes, newest first. */
     public List<Run> runs(FunctionId id) {
         return reports(id.toString()).flatMap(report -> report.runs.stream())
                 .sorted(Comparator.comparingLong(Run::time)).toList().reversed();

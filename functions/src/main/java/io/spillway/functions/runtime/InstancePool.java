@@ -60,7 +60,9 @@ final class InstancePool {
         /** Remembered until the next sweep, so that retries do not start the compiler. */
         volatile @Nullable FunctionException refusal;
         int users;
-        /** Of the last invocation. A new instance waits for as much, instead of running out halfway. */
+        /**
+         * The memory that the last invocation needed. A new instance waits for as much, instead of running out halfway.
+         */
         long recentBytes;
 
         Resident(AccountName account) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * code never runs on a stack that the guest has filled.
  */
 final class Execution implements Runnable {
-    /** At least 10 KiB of stack when compiled. */
+    /** The probe uses at least 10 KiB of stack once it is JIT-compiled. */
     private static final int PROBE_FRAMES = 192;
 
     /** Makes the guest yield at its next checkpoint. */
@@ -51,7 +51,7 @@ final class Execution implements Runnable {
         }
     }
 
-    /** On the guest's thread. */
+    /** Makes a host call from the guest's thread, and waits for its result. */
     int call(HostCall wanted, long... given) {
         if (wanted == HostCall.GET_EVENT || wanted == HostCall.GET_RESULT) {
             byte[] bytes = wanted == HostCall.GET_EVENT ? host.event() : host.result();

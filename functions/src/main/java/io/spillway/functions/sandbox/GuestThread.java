@@ -5,7 +5,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 /** A platform thread for guest code. The public methods are called by generated classes. */
 public final class GuestThread extends Thread {
-    /** Some thousand guest frames. */
+    /** The stack holds a few thousand guest frames. */
     private static final long STACK_BYTES = 512 * 1024;
 
     @Nullable

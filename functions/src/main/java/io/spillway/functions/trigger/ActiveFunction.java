@@ -105,7 +105,7 @@ public final class ActiveFunction {
         return own().plus(elsewhere);
     }
 
-    /** Takes over what other nodes have done for this function. */
+    /** Updates the backlog of the other nodes, and reloads the dead letters. */
     void refresh(Backlog ofOthers) {
         elsewhere = ofOthers;
         deadLetters.reload();
@@ -210,7 +210,7 @@ public final class ActiveFunction {
                     return;
                 }
                 deadLetters.missed(bucket.name(), ports.clock().instant(),
-                        "the backlog exceeded store.kept-changes, or the bucket was restored from a backup");
+                        "the backlog exceeded store.max-change-backlog, or the bucket was restored from a backup");
                 if (ports.site().bucket(bucket.name()).filter(found -> found.ref().equals(bucket.ref())).isEmpty()) {
                     break;
                 }

@@ -60,7 +60,7 @@ public final class DeadLetters {
         return ids.size();
     }
 
-    /** Oldest event first. */
+    /** Returns the dead letters, oldest event first. */
     public List<Letter> list() {
         return rows.all().values().stream()
                 .sorted(Comparator.comparingLong(letter -> letter.event.epochMillis())).toList();

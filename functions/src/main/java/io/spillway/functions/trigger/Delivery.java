@@ -51,7 +51,7 @@ final class Delivery {
         triggers = declared;
     }
 
-    /** @param failures of this event so far */
+    /** @param failures the number of failed attempts for this event */
     Verdict attempt(FunctionEvent event, int failures) throws InterruptedException {
         try {
             if (event.depth() >= MAX_DEPTH) {

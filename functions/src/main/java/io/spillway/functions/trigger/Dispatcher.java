@@ -139,7 +139,7 @@ public final class Dispatcher {
         return encode(result);
     }
 
-    /** Empty if the call failed or was no longer wanted. */
+    /** Runs the call and returns its result, or empty if it fails or is no longer wanted. */
     private static Optional<Result> callWhile(BooleanSupplier wanted, Callable<Result> call)
             throws InterruptedException {
         var task = new FutureTask<>(call);

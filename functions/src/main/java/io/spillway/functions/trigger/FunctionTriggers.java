@@ -40,7 +40,7 @@ public final class FunctionTriggers implements AutoCloseable {
     private static final Duration CHECK = Duration.ofMillis(200);
     private static final Duration REFRESH = Duration.ofSeconds(5);
     private static final Duration LATE = Duration.ofMinutes(15);
-    /** Events in memory: for all subscriptions, and the bounds for each. */
+    /** These constants bound the events in memory, in total and per subscription. */
     private static final int TOTAL_WINDOW = 16_384;
     private static final int MIN_WINDOW = 16;
     private static final int MAX_WINDOW = 4096;
@@ -61,7 +61,7 @@ public final class FunctionTriggers implements AutoCloseable {
     interface TriggerCalls {
         boolean sync() throws IOException;
 
-        /** By function, for those that have one. */
+        /** Returns the nonempty backlogs, by function. */
         Map<String, Backlog> backlogs();
     }
 
@@ -150,7 +150,7 @@ public final class FunctionTriggers implements AutoCloseable {
         return Optional.ofNullable(active.get(id));
     }
 
-    /** Empty unless this node is the leader. */
+    /** Returns the active functions, or none unless this node leads the root group. */
     public List<ActiveFunction> all() {
         return isRoot() ? List.copyOf(active.values()) : List.of();
     }

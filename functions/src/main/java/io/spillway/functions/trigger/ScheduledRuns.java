@@ -24,7 +24,7 @@ import io.spillway.functions.api.FunctionException;
 record ScheduledRuns(String name, String cron, TypedTable<Instant> rows, Delivery delivery,
         Clock clock) implements PeriodicTask.Work {
     static final RowCodec<Instant> ROWS = RowLayout.SCHEDULE.ofTime();
-    /** Short, because the clock may be set. */
+    /** The interval is short, because the clock may be adjusted. */
     private static final Duration CHECK = Duration.ofMillis(500);
 
     @Override

@@ -22,10 +22,10 @@ public interface TriggerSite {
     /** The node that leads the bucket's group; empty if there is none, or only one group. */
     String leaderOf(String bucket);
 
-    /** Changes with the leader. */
+    /** Returns the term, which changes with the leader. */
     long term();
 
-    /** False at a secondary site, and during a failover. */
+    /** Returns whether this site runs the function, which is false at a secondary and during a failover. */
     default boolean isPrimary(FunctionId function) {
         return !secondaries().contains(function.account().namespace());
     }

@@ -17,7 +17,7 @@ public final class Triggers {
     private static final Map<String, String> EVENTS = Map.of("created", "s3:ObjectCreated:*", "removed",
             "s3:ObjectRemoved:*", "expired", "s3:LifecycleExpiration:*", "tagged", "s3:ObjectTagging:*", "tiered",
             "s3:LifecycleTransition", "recalled", "s3:ObjectRestore:Completed");
-    /** A bucket's name and the longest key. */
+    /** The limit fits a bucket name and the longest key. */
     static final int MAX_LENGTH = 1100;
 
     private Triggers() {}

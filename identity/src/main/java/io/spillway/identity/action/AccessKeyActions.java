@@ -12,7 +12,7 @@ import io.spillway.identity.store.Entity;
 import io.spillway.identity.store.EntityKind;
 /** The access keys that IAM creates. Those of {@code spillway key create} are the operator's, and out of reach here. */
 final class AccessKeyActions {
-    /** As at AWS: enough to rotate. */
+    /** As in AWS, a user may have two keys, which allows rotation. */
     private static final int MAX_KEYS = 2;
 
     private AccessKeyActions() {}

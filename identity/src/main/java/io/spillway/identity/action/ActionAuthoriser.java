@@ -95,7 +95,7 @@ final class ActionAuthoriser {
         }
     }
 
-    /** Also the answer for a missing role, so that strangers cannot probe for names. */
+    /** Returns the denial, which is identical for a missing role so that callers cannot probe for names. */
     IamException untrusted(String who, String role) {
         return denied(who, role, "the role does not exist, or its trust policy does not allow it");
     }

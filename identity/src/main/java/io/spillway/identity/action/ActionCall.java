@@ -31,7 +31,7 @@ final class ActionCall {
     final Caller caller;
     final AccountEntities account;
     final RandomText random;
-    /** Seconds since 1970. */
+    /** The time of the call, in epoch seconds. */
     final long now;
     private boolean authorised;
     private Change change = _ -> true;

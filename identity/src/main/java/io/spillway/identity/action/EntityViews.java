@@ -51,7 +51,7 @@ final class EntityViews {
         return call.parameters.page(element, entities, EntityViews::position, entity -> of(call.account, entity));
     }
 
-    /** Sorts by name, and is unique across kinds. */
+    /** Returns a pagination key that sorts by name and is unique across kinds. */
     static String position(Entity entity) {
         return entity.name() + "!" + entity.id();
     }

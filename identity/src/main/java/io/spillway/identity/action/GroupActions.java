@@ -10,7 +10,7 @@ import io.spillway.identity.store.Entity;
 import io.spillway.identity.store.EntityKind;
 /** The membership of users in groups. */
 final class GroupActions {
-    /** As at AWS. */
+    /** This is AWS's limit of groups per user. */
     private static final int MAX_GROUPS = 10;
 
     private GroupActions() {}

@@ -57,7 +57,7 @@ final class IamActions {
         actions.put("UpdateRole", RoleActions::update);
         actions.put("UpdateRoleDescription", RoleActions::updateDescription);
         actions.put("UpdateAssumeRolePolicy", RoleActions::updateTrust);
-        // OpenTofu asks before it deletes a role.
+        // OpenTofu calls this action before it deletes a role.
         actions.put("ListInstanceProfilesForRole", call -> {
             Entity _ = call.resource(EntityKind.ROLE);
             return EntityViews.page(call, "InstanceProfiles", Stream.of());

@@ -41,18 +41,18 @@ public final class IamService implements IamApi {
     private final Observer observer;
     private final RandomText random;
     private final InstantSource clock;
-    /** Changes on one node take turns instead of conflicting. */
+    /** Serializes the changes on this node, so that they do not conflict. */
     private final ReentrantLock changing = new ReentrantLock(true);
     private volatile @Nullable IamActions actions;
 
-    /** Hears of requests. No argument holds a secret. */
+    /** Receives audit and metrics events. No argument holds a secret. */
     public interface Observer {
         /** Whether the audit log can take a line; if not, changes are refused. */
         boolean canAudit();
 
         void changed(String who, String action, Map<String, String> subject, String client);
 
-        /** @param action a known one, or {@code unknown} */
+        /** @param action the name of a supported action, or {@code unknown} */
         void ended(String action, int status);
     }
 
@@ -118,7 +118,7 @@ public final class IamService implements IamApi {
                 + (caller.session().isPresent() ? ", from " + caller.sources() : "") + ")";
     }
 
-    /** Not in the audit log, where busy clients would displace the changes. */
+    /** Logs a role assumption. It stays out of the audit log, where busy clients would displace the changes. */
     private static Map<String, ?> assumed(IamApi.Request request, String who, Map<String, ?> result) {
         LOG.info("{} assumed the role {} as {} from {}", who, request.parameters().get("RoleArn"),
                 request.parameters().get("RoleSessionName"), request.client());

@@ -17,7 +17,7 @@ import io.spillway.identity.store.EntityKind;
 import io.spillway.policy.access.AccessPolicy;
 /** Managed policies and their versions. */
 final class ManagedPolicyActions {
-    /** As at AWS. */
+    /** This is AWS's limit of versions per policy. */
     static final int MAX_VERSIONS = 5;
 
     private ManagedPolicyActions() {}

@@ -12,7 +12,7 @@ import io.spillway.identity.store.EntityKind;
 import io.spillway.policy.access.AccessPolicy;
 /** The inline and attached policies of users, groups or roles. */
 record PermissionActions(EntityKind kind) {
-    /** The most that AWS grants a user. */
+    /** This is AWS's highest quota of managed policies per user. */
     private static final int MAX_ATTACHED = 20;
 
     Map<String, ?> putInline(ActionCall call) throws IamException {

@@ -12,7 +12,7 @@ import io.spillway.policy.access.AccessPolicy;
 /** The trust policy and settings of roles. */
 final class RoleActions {
     private static final int HOUR = 3600;
-    /** The most that AWS grants. */
+    /** This is AWS's highest quota for the size of a trust policy. */
     private static final int MAX_TRUST = 4096;
 
     private RoleActions() {}

@@ -29,7 +29,7 @@ import io.spillway.policy.access.AccessPolicy;
 final class StsCall {
     private static final int MIN_SECONDS = 900;
     private static final int HOUR = 3600;
-    /** As at AWS. */
+    /** This is AWS's limit of managed policies per session. */
     private static final int MAX_POLICY_ARNS = 10;
     private static final Pattern ROLE_ARN = Pattern
             .compile("arn:aws:iam::(" + NamespaceName.PREFIX + "[a-z0-9][a-z0-9._-]{0,63}):role/[!-~]{1,600}");

@@ -35,7 +35,7 @@ import io.spillway.policy.access.AccessPolicy;
  * on every request, behind a read barrier, so a revocation holds on all nodes at once.
  */
 public final class Authenticator implements AccessKeys {
-    /** Tells the keys of IAM from the others, which therefore cost no lookup here. */
+    /** The prefix marks IAM keys, so that other keys need no IAM lookup. */
     public static final String KEY_PREFIX = "SPWU";
     public static final String SESSION_PREFIX = "SPWT";
     /** Leaves room in the 8 KiB that proxies allow a header or URL. */

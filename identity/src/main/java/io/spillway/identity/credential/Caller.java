@@ -33,7 +33,7 @@ public record Caller(AccessKey key, String arn, String userId, Optional<Entity> 
                         "aws:principaltype", List.of("Account"), "aws:userid", List.of(userId));
     }
 
-    /** Shortens the life of derived credentials to that of these. */
+    /** Caps the expiry of derived credentials at the expiry of these credentials. */
     public Instant limit(Instant wanted) {
         return Stream.concat(keyEnd.stream(), session.stream().map(claims -> Instant.ofEpochSecond(claims.expires())))
                 .filter(wanted::isAfter).min(Comparator.naturalOrder()).orElse(wanted);

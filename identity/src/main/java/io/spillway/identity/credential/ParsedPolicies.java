@@ -15,7 +15,6 @@ import io.spillway.policy.access.AccessPolicy;
 import io.spillway.policy.access.MalformedPolicyException;
 /** Parses policy documents, and caches the results because every request of a user or session needs them. */
 public final class ParsedPolicies {
-    /** Characters of documents. */
     private static final int CAPACITY = 1 << 20;
     private static final Cache<Source, AccessPolicy> CACHE = Caffeine.newBuilder().maximumWeight(CAPACITY)
             .<Source, AccessPolicy>weigher((source, _) -> source.name().length() + source.document().length()).build();

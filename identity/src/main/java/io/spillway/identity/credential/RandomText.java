@@ -9,7 +9,7 @@ public record RandomText(SecureRandom random) {
         return prefix + draw(16);
     }
 
-    /** 200 bits. */
+    /** Returns a secret of 200 random bits. */
     public String secret() {
         return draw(40);
     }

@@ -35,7 +35,7 @@ public final class ShareLinks {
     private static final String ID_PREFIX = "SPWL";
     /** Tenants create links, and every node stores them. */
     private static final int MAX_PER_ACCOUNT = 1000;
-    /** Each costs a commit. More than one for each new link keeps the table shrinking. */
+    /** Each deletion costs a commit. Pruning several expired links per new link keeps the table shrinking. */
     private static final int PRUNED_AT_ONCE = 4;
 
     private final KeptTexts texts;
@@ -76,7 +76,7 @@ public final class ShareLinks {
         ROWS.in(texts).put(link.id, link);
     }
 
-    /** Those that have not expired, by expiry. */
+    /** Returns the unexpired links, sorted by expiry. */
     public List<Link> list() throws IamException {
         return stored().stream().filter(this::isValid).sorted(Comparator.comparing(Link::expires)).toList();
     }
@@ -85,7 +85,7 @@ public final class ShareLinks {
         ROWS.in(texts).delete(link.id);
     }
 
-    /** These keys, also under the IDs of their links. */
+    /** Wraps a key lookup so that it also resolves link IDs. */
     public AccessKeys over(AccessKeys keys) {
         return new AccessKeys() {
             @Override

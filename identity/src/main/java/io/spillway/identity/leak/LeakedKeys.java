@@ -43,7 +43,7 @@ public final class LeakedKeys {
     private final InstantSource clock;
 
     private interface Removal {
-        /** False if it is out of date. */
+        /** Applies the removal, or returns false if its snapshot is stale. */
         boolean apply() throws IamException, ObjectStoreException;
     }
 
@@ -62,7 +62,7 @@ public final class LeakedKeys {
         this.clock = clock;
     }
 
-    /** What a key has left since a time, also after its deletion. Changes nothing. */
+    /** Returns what a key, even a deleted one, has created or changed since a time. This is read-only. */
     public List<Finding> trace(NamespaceName namespace, String key, Instant since) throws IamException {
         List<Step> steps = plan(namespace, key, since);
         return report(steps, accounts(namespace, key, steps), Set.of());

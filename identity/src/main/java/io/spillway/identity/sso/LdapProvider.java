@@ -42,7 +42,7 @@ public final class LdapProvider {
     private final SSLContext tls;
     private final ProviderFailures failures;
     private final Semaphore connections = new Semaphore(MAX_CONNECTIONS);
-    /** By DN, since a directory accepts many spellings of a name. */
+    /** Failed logins are counted by DN, since a directory accepts many spellings of a name. */
     private final Cache<String, AtomicInteger> attempts = Caffeine.newBuilder().maximumSize(10_000)
             .expireAfterWrite(Duration.ofMinutes(1)).build();
 
@@ -181,7 +181,7 @@ public final class LdapProvider {
                 .stream().flatMap(group -> Stream.ofNullable(group.getAttributeValue("cn"))).toList();
     }
 
-    /** The same for an unknown user, a wrong password and a blocked user. */
+    /** Returns the same error for an unknown user, a wrong password and a blocked user. */
     private static IamException refused() {
         return new IamException(Code.ACCESS_DENIED,
                 "The user name or password is wrong. After " + MAX_FAILURES + " failures, wait a minute.");

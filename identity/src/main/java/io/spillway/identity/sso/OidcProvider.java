@@ -294,7 +294,7 @@ public final class OidcProvider {
     private static URI endpoint(Map<String, Object> document, String name) throws IOException {
         URI url = URI.create(field(document, name));
         if (!SsoSettings.Oidc.isProtected(url)) {
-            throw new IOException("its " + name + " is no https URL: " + url);
+            throw new IOException("its " + name + " is not an https URL: " + url);
         }
         return url;
     }

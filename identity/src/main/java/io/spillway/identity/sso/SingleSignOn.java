@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SingleSignOn {
     private static final Logger LOG = LoggerFactory.getLogger(SingleSignOn.class);
-    /** As many as Entra ID sends. */
+    /** Entra ID sends at most this many groups. */
     private static final int LOGGED_GROUPS = 200;
     private static final String PREFIX = "sso.";
     private static final String PURPOSE = "a dashboard login";

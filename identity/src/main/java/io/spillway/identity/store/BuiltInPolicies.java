@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 /** The managed policies that every account has, under the ARNs that tools know from AWS. */
 public final class BuiltInPolicies {
-    /** By ID, which is the ARN. */
+    /** The built-in policies by ID, which is the ARN. */
     public static final Map<String, Entity> ALL = Stream
             .of(allowing("AdministratorAccess", "*"), allowing("AmazonS3FullAccess", "s3:*"),
                     allowing("AmazonS3ReadOnlyAccess", "s3:Get*", "s3:List*"), allowing("IAMFullAccess", "iam:*"),

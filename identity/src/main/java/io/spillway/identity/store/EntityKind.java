@@ -28,12 +28,12 @@ public enum EntityKind {
         this.maxPolicy = maxPolicy;
     }
 
-    /** As in the names of actions and elements. */
+    /** Returns the kind as it appears in the names of actions and XML elements. */
     public String title() {
         return title;
     }
 
-    /** As in ARNs and messages. */
+    /** Returns the kind as it appears in ARNs and messages. */
     public String noun() {
         return title.toLowerCase(Locale.ROOT);
     }
@@ -42,7 +42,7 @@ public enum EntityKind {
         return idPrefix;
     }
 
-    /** For each account. */
+    /** Returns the maximum number of such entities per account. */
     public int maxCount() {
         return maxCount;
     }

@@ -20,17 +20,17 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 /** The IAM entities of all accounts. They are loaded on first use, and an account is loaded again when it has changed. */
 public final class EntityStore {
     private static final int MAX_ACCOUNT_BYTES = 2 << 20;
-    /** Every node holds them in memory, and they travel to the standby in one call. */
+    /** Every node holds all entities in memory, and they are sent to the standby in one call. */
     private static final int MAX_TOTAL_BYTES = 8 << 20;
     /** Deactivating a key adds a byte, and must work at the limits. */
     private static final int MINOR_GROWTH = 16;
-    /** With the largest entity, it fits one log entry. */
+    /** The authorship record and the largest entity must fit one log entry together. */
     private static final int MAX_AUTHORS_BYTES = 20 << 10;
 
     private final SealedIdentities documents;
     private volatile Snapshot snapshot = new Snapshot(new Object(), Map.of(), Map.of(), Set.of());
 
-    /** An access key and its place. */
+    /** An access key with its account and owner. */
     public record OwnedKey(AccountEntities account, Entity owner, Entity.Key key) {}
 
     private record Snapshot(Object stamp, Map<AccountName, AccountEntities> accounts, Map<String, OwnedKey> keys,

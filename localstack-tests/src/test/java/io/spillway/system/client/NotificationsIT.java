@@ -65,7 +65,7 @@ class NotificationsIT {
                     .allMatch(event -> event.matches(".*\"x-amz-request-id\":\"[0-9A-F]{16}\".*"));
             assertThat(told).allMatch(event -> event.contains(".jpg"));
             assertThat(CommandProcess.within("webhook", "list", "--data", data).out()).contains("hook", "up to date");
-            assertThat(CommandProcess.within("usage", "--recount", "--data", data).out()).contains("are right");
+            assertThat(CommandProcess.within("usage", "--recount", "--data", data).out()).contains("are correct");
             assertThat(CommandProcess.within("usage", "--data", data).out()).contains("events");
         } finally {
             receiver.stop(0);

@@ -96,7 +96,7 @@ class NodesComeAndGoIT {
             nodes.spillway(1, "services", "drain", volume(nodes, 2));
             Poll.awaitThat("the volume to be empty", PATIENCE, () -> chunkFiles(nodes, 2) == 0);
             assertThat(nodes.spillway(1, "services").replaceAll("\\s+", " ")).contains(volume(nodes, 2) + " 0 ",
-                    "being emptied");
+                    "draining");
             assertThat(nodes.spillway(2, "jobs").replaceAll("\\s+", " ")).contains("repair", "at 20 MiB/s");
             // Each node has a copy of some that had to move, and draws one in six of all at least.
             Poll.awaitThat("all three nodes to have made copies", PATIENCE,

@@ -64,7 +64,7 @@ class OperatorMessagesIT {
                         .strip();
                 assertThat(CommandProcess
                         .within((Object[]) ("expired restore --data " + data + " " + printed).split(" ", -1)).out())
-                        .startsWith("back: 1,");
+                        .startsWith("restored: 1,");
                 assertThat(bucket.read(key)).isPresent();
             }
 

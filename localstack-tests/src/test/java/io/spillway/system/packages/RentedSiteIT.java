@@ -87,7 +87,7 @@ class RentedSiteIT {
             assertThat(site.launch().output()).contains("site cloud is the secondary");
             assertThat(running(ec2)).hasSize(1);
 
-            assertThat(site.run("stop").output()).contains("site cloud stops");
+            assertThat(site.run("stop").output()).contains("site cloud is stopping");
             assertThat(running(ec2)).isEmpty();
             assertThat(site.run("start", "--from", "198.51.100.8/32").output()).contains("site cloud runs");
             assertThat(ec2.describeSecurityGroups().securityGroups().stream()

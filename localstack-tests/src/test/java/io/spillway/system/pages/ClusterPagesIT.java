@@ -45,7 +45,7 @@ class ClusterPagesIT {
             try (var second = join("b"); var third = join("c")) {
                 assertThat(CommandProcess.within("alert", "add", "ops",
                         "smtp+plain://127.0.0.1:" + mail.getSmtp().getPort(), "--from", "store@example.com", "--to",
-                        "ops@example.com", "--inside", "--data", folder.resolve("a")).err()).isEmpty();
+                        "ops@example.com", "--allow-private", "--data", folder.resolve("a")).err()).isEmpty();
                 console.go("/nodes");
                 page.getByText("Drain…").last().click();
                 page.click("dialog[open] .main");

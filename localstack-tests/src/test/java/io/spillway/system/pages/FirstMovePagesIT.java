@@ -255,7 +255,7 @@ class FirstMovePagesIT {
 
     private static String quoteWayBack() {
         console.go("/policies/archive");
-        page.getByText("Bring data back…").last().click();
+        page.getByText("Recall data…").last().click();
         return page.locator("#way-back:has(p)").textContent();
     }
 

@@ -188,7 +188,7 @@ class PagesIT {
                         <LifecycleConfiguration><Rule><ID>logs</ID><Status>Enabled</Status><Filter><Prefix>logs/</Prefix></Filter>
                         <Transition><Days>30</Days><StorageClass>GLACIER</StorageClass></Transition></Rule></LifecycleConfiguration>
                         """);
-        page.getByText("Write it as a policy").click();
+        page.getByText("Convert to a policy").click();
         assertThat(text).hasValue(Pattern.compile("startsWith\\(\"logs/\"\\).*tier: glacier", Pattern.DOTALL));
 
         text.fill("object.extens");
@@ -279,7 +279,7 @@ class PagesIT {
     @Order(4)
     void everyPageIsReadableByAllInBothThemesAndTwoWidths() throws Exception {
         fileContracts();
-        spillway("webhook", "add", "indexer", "http://127.0.0.1:9/spillway", "--inside");
+        spillway("webhook", "add", "indexer", "http://127.0.0.1:9/spillway", "--allow-private");
         console.readable(PAGES);
         page.navigate(appliance.admin().resolve("/usage").toString());
         assertThat(page.locator("td[data-name='Quota']").first()).isVisible();
@@ -295,7 +295,7 @@ class PagesIT {
     @Tag("faults") // the same pages are checked above, without alarms
     void pagesThatTellOfTroublesAreReadableToo() throws Exception {
         int nobody = FreePorts.reserve();
-        spillway("webhook", "add", "billing", "http://127.0.0.1:" + nobody + "/", "--inside");
+        spillway("webhook", "add", "billing", "http://127.0.0.1:" + nobody + "/", "--allow-private");
         QueueConfiguration created = QueueConfiguration.builder().queueArn("arn:spillway:sqs:::billing")
                 .events(Event.S3_OBJECT_CREATED).build();
         try (S3Client client = client()) {
@@ -346,7 +346,7 @@ class PagesIT {
             assertThat(page.locator("#roles")).hasText("This site is the primary; site lyon is the secondary.");
             assertThat(page.locator("tr", new Page.LocatorOptions().setHasText("notes"))).containsText("up to date");
             console.press("Compare both now");
-            assertThat(page.locator("main")).containsText("the same at both");
+            assertThat(page.locator("main")).containsText("in sync");
             console.press("Run a drill now");
             assertThat(page.locator("td[data-name='Result']").last()).hasText("ready for failover");
             assertThat(page.locator(".chart canvas"))

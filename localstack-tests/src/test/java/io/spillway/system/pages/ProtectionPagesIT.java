@@ -86,7 +86,7 @@ class ProtectionPagesIT {
             console.go("/protection/photos");
             ui.shows("22 overwrites");
             ui.button("Dismiss the wave…").click();
-            ui.submit("These changes were meant");
+            ui.submit("These changes were intended");
             assertThat(cli.done("bucket protection photos")).doesNotContain("wave");
             keys.forEach(key -> bucket.put(key, new byte[]{4}));
             assertThat(cli.done("bucket protection photos")).contains("22 overwrites");
@@ -95,7 +95,7 @@ class ProtectionPagesIT {
             ui.button("Purge the history…").click();
             console.page().fill("[name=before]",
                     LocalDateTime.now(ZoneId.systemDefault()).plusSeconds(1).withNano(0).toString());
-            ui.submit("Destroy for good");
+            ui.submit("Purge permanently");
             console.go(past);
             ui.shows("The history of bucket photos begins at");
             assertThat(console.page().isVisible("#as-of")).isTrue();

@@ -61,9 +61,9 @@ class SettingsPagesIT {
             manageUser(appliance);
             console.go("/settings/administrators");
             page.fill("[name=name]", "anna");
-            page.getByText("Make the key").click();
+            page.getByText("Create admin key").click();
             page.locator("#administrators table").waitFor();
-            assertThat(page.locator("main").textContent()).contains("Copy the secret now").doesNotContain("none yet");
+            assertThat(page.locator("main").textContent()).contains("Copy the secret now").doesNotContain("No admin keys yet");
         }
     }
 
@@ -77,7 +77,7 @@ class SettingsPagesIT {
         page.selectOption("[name=scheme]", "smtps");
         page.getByText("Save e-mail channel").click();
         assertThat(page.locator("#email [role=alert]").textContent()).contains("Allow a private")
-                .doesNotContain("--inside");
+                .doesNotContain("--allow-private");
         console.errors().clear();
         page.check("#email [name=inside]");
         console.press("Save e-mail channel");
@@ -92,7 +92,7 @@ class SettingsPagesIT {
         Map.of("smtps://" + server, "535", "smtp://127.0.0.1:" + mail.getSmtp().getPort(), "STARTTLS",
                 "smtps://localhost:" + mail.getSmtps().getPort(), "matching localhost").forEach((url, error) -> {
                     assertThat(CommandProcess.within("alert", "add", "broken", url, "--from", "store@example.com",
-                            "--to", "ops@example.com", "--user", "store", "--password-file", wrong, "--inside",
+                            "--to", "ops@example.com", "--user", "store", "--password-file", wrong, "--allow-private",
                             "--data", data).err()).isEmpty();
                     assertThat(CommandProcess.within("alert", "test", "broken", "--data", data).err()).contains(error);
                 });

@@ -64,11 +64,11 @@ class ExpiryIT extends TierScenario {
         assertThat(keys()).containsExactly("keep/a");
 
         killAndServe();
-        assertThat(spillway("expired", "list", BUCKET).out()).contains("can be brought back: 12", "exports/03 (");
+        assertThat(spillway("expired", "list", BUCKET).out()).contains("restorable: 12", "exports/03 (");
         put("exports/03", export(99));
         CommandProcess back = spillway("expired", "restore", BUCKET, "--all");
         assertThat(back.code()).isEqualTo(4);
-        assertThat(back.out()).contains("back: 11", "a newer object has the key: exports/03");
+        assertThat(back.out()).contains("restored: 11", "a newer object has the key: exports/03");
 
         assertThat(keys()).hasSize(EXPORTS + 1);
         assertThat(get("exports/03")).isEqualTo(export(99));

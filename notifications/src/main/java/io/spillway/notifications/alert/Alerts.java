@@ -39,21 +39,21 @@ public final class Alerts {
     private final Source source;
     private final InstantSource clock;
     private final Feed alarms;
-    /** In memory, since nothing can be stored without a quorum. */
+    /** The state of quorum alerts stays in memory, since nothing can be stored without a quorum. */
     private final Feed quorum = new Feed(new KeptTexts.InMemoryTexts());
 
     /** This node's view of the cluster. */
     public interface Source {
-        /** Empty unless this node is the leader. */
+        /** Returns the current alarms, or empty unless this node is the leader. */
         Optional<List<AlarmNotice>> alarms() throws ObjectStoreException;
 
         /** Present if the quorum is lost and this node is the one to report it. */
         Optional<AlarmNotice> lostQuorum();
 
-        /** This node, for people. */
+        /** Returns this node's display name. */
         String origin();
 
-        /** Where links lead, without a final slash. */
+        /** Returns the dashboard's base URL, without a trailing slash. */
         URI dashboard();
 
         /** Whether a channel is the primary's, and waits here for a promotion. */

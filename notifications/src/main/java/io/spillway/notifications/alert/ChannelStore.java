@@ -22,7 +22,9 @@ public final class ChannelStore {
         return texts.names(PREFIX).stream().map(key -> key.substring(PREFIX.length())).sorted().toList();
     }
 
-    /** Also empty if the master key does not open the channel, as after a restore without it. */
+    /**
+     * Returns the channel, or empty if it is missing or cannot be decrypted, as after a restore without the master key.
+     */
     public Optional<AlertChannel> find(String name) {
         return texts.find(PREFIX + name).map(text -> AlertJson.read(text, AlertChannel.class));
     }

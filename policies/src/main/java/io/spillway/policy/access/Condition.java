@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** One operator on one condition key. */
+/** Applies one operator of an access policy to one condition key. */
 final class Condition {
     private static final Pattern OPERATOR = Pattern.compile("(ForAllValues:|ForAnyValue:|)"
             + "(String(?:Not)?(?:EqualsIgnoreCase|Equals|Like)|Arn(?:Not)?(?:Equals|Like)|(?:Not)?IpAddress|Bool"
@@ -93,7 +93,7 @@ final class Condition {
     }
 
     private static BigDecimal number(String text) {
-        // Parsing takes quadratic time.
+        // The length is limited because BigDecimal parses in quadratic time.
         require(text.length() <= 64);
         return new BigDecimal(text);
     }

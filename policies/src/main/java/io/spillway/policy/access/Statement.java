@@ -76,12 +76,10 @@ public final class Statement {
         return resources.values;
     }
 
-    /** Whom it concerns, for people. */
     public String who() {
         return principals.toString();
     }
 
-    /** What it allows or denies, for people. */
     public String what() {
         return (deny ? "deny " : "allow ") + actions + " on " + resources
                 + (conditions.isEmpty()
@@ -89,7 +87,7 @@ public final class Statement {
                         : conditions.stream().map(String::valueOf).collect(Collectors.joining(" and ", ", if ", "")));
     }
 
-    /** Its number, its Sid, and its policy. */
+    /** Returns the statement's number, Sid and policy name. */
     @Override
     public String toString() {
         return name;

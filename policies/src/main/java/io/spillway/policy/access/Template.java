@@ -66,7 +66,7 @@ final class Template {
         return parts.size() == 1 && !text.contains("*") && !text.contains("?");
     }
 
-    /** Empty if a variable has no single value. */
+    /** Returns the code points with variables substituted; empty if a variable has no single value. */
     private Optional<int[]> expand(AccessQuery query, IntUnaryOperator ofText) {
         IntStream.Builder points = IntStream.builder();
         for (Part part : parts) {
@@ -89,7 +89,7 @@ final class Template {
         return expand(query, point -> point).map(points -> new String(points, 0, points.length));
     }
 
-    /** For a text without variables. */
+    /** Matches a template that has no variables. */
     boolean matches(String value) {
         return matches(value, new AccessQuery("", List.of(), "", "", _ -> List.of()));
     }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** The actions and condition keys that a policy may name. A mistyped one would silently disable a Deny. */
 final class Vocabulary {
-    /** Each exists with Get and with Put. */
+    /** Each of these names forms one Get action and one Put action. */
     private static final String SETTINGS = """
             AccelerateConfiguration AnalyticsConfiguration BucketAcl BucketCORS BucketLogging BucketNotification
             BucketObjectLockConfiguration BucketOwnershipControls BucketPolicy BucketPublicAccessBlock

@@ -2,7 +2,10 @@ package io.spillway.policy.access;
 
 /** Bounds the time and memory of one query, since a client chooses both a policy's patterns and a request's values. */
 public final class WorkLimit {
-    /** Some milliseconds. A full policy against the longest key needs a third of it. */
+    /**
+     * This many steps take a few milliseconds. Matching a full-size policy against the longest key needs a third of
+     * them.
+     */
     private long steps = 4_000_000;
 
     WorkLimit() {}

@@ -14,7 +14,7 @@ final class Arrivals {
     static final int WEEKS = 4;
 
     private static final long WEEK = Duration.ofDays(7).toSeconds();
-    /** Steady work varies less than this from week to week. */
+    /** A week with more than this multiple of the usual ingest counts as a bulk import. Steady workloads vary less. */
     private static final int BULK = 4;
 
     private final Instant now;
@@ -48,7 +48,7 @@ final class Arrivals {
         return IntStream.range(0, WEEKS).filter(this::isTrend).count();
     }
 
-    /** Bytes that come in four weeks at the trend. */
+    /** Returns the bytes ingested in four weeks at the trend's rate. */
     long trend() {
         return Math.round(IntStream.range(0, WEEKS).filter(this::isTrend).mapToDouble(week -> bytes[week]).sum() * WEEKS
                 / trendWeeks());

@@ -13,15 +13,15 @@ import io.spillway.policy.price.Money;
 import io.spillway.policy.price.Tariff;
 
 /**
- * What a policy moves in the twelve months from the bill's first instant on, and what that costs.
+ * An estimate of what a policy moves in twelve months, and of the cost.
  *
- * @param objects that were looked at, and their {@code bytes}
- * @param lately bytes that come in 28 days, as the last 28 show without bulk imports
- * @param rules that move something, in the order of the policy
- * @param weeks what moves when; the first is due at once
- * @param warnings what an author should know before the policy is in force
- * @param protection what {@code protect} costs, with the parts that are in no sum
- * @param unread why objects are missing in it, if any are
+ * @param objects the number of objects evaluated
+ * @param lately the bytes ingested per 28 days, excluding bulk imports
+ * @param rules the rules that move something, in policy order
+ * @param weeks the moves by week; week 0 is due immediately
+ * @param warnings what the author should know before applying the policy
+ * @param protection notes on the cost of {@code protect}, including parts in no total
+ * @param unread why some objects are missing from the estimate
  */
 public record Bill(long objects, long bytes, long lately, Sum total, List<RuleBill> rules, List<Week> weeks,
         List<String> warnings, List<String> protection, List<String> unread, Prognosis prognosis) {
@@ -45,18 +45,18 @@ public record Bill(long objects, long bytes, long lately, Sum total, List<RuleBi
                 warnings, protection, List.of(), prognosis);
     }
 
-    /** The same bill with more to know before. */
+    /** Returns this bill with additional warnings. */
     public Bill with(List<String> more) {
         return new Bill(objects, bytes, lately, total, rules, weeks,
                 Stream.concat(warnings.stream(), more.stream()).toList(), protection, unread, prognosis);
     }
 
-    /** The same bill, of which some objects could not be read. */
+    /** Returns this bill with the reasons why some objects could not be read. */
     public Bill lacking(List<String> reasons) {
         return new Bill(objects, bytes, lately, total, rules, weeks, warnings, protection, reasons, prognosis);
     }
 
-    /** One bill for several policies. */
+    /** Combines the bills of several policies into one. */
     public static Bill joined(List<Bill> bills) {
         return bills.size() == 1
                 ? bills.getFirst()
@@ -86,16 +86,15 @@ public record Bill(long objects, long bytes, long lately, Sum total, List<RuleBi
             long expected) {}
 
     /**
-     * A sum of money, and what it is for.
+     * The volume and cost of some moves.
      *
-     * @param requests to move the objects
-     * @param time that their bytes take; empty if nobody said how fast they may go
-     * @param once for moving
-     * @param months each with storage and reads
-     * @param staying what the same objects would cost in each month if they stayed; empty if nobody said what that costs
-     * @param paysAfter from which month on everything spent is less than staying would have cost; empty if that is unknown, or
-     *        later than in ten years
-     * @param uselessObjects whose move does not pay back in ten years, with their bytes; of no meaning without {@code staying}
+     * @param requests the requests needed to move the objects
+     * @param time the transfer time; empty if no bandwidth is given
+     * @param once the one-time cost of moving
+     * @param months each month's cost of storage and reads
+     * @param staying each month's cost without the moves; empty if there is no price for that
+     * @param paysAfter the break-even month; empty if unknown or beyond ten years
+     * @param uselessObjects the objects whose move does not pay back in ten years; meaningless without {@code staying}
      */
     public record Sum(long objects, long bytes, long requests, Optional<Duration> time, Money once, List<Money> months,
             List<Money> staying, OptionalInt paysAfter, long uselessObjects, long uselessBytes) {
@@ -113,7 +112,9 @@ public record Bill(long objects, long bytes, long lately, Sum total, List<RuleBi
                     uselessObjects, uselessBytes);
         }
 
-        /** Whether moves pay is a question of those whose objects could stay; recalls and upkeep are left out of it. */
+        /**
+         * Adds up costs. The break-even counts only moves with a cost of staying, so it excludes recalls and upkeep.
+         */
         static Sum of(List<Sum> sums) {
             List<Sum> movable = sums.stream().filter(sum -> !sum.staying.isEmpty()).toList();
             List<Money> staying = movable.isEmpty() ? List.of() : each(movable, Sum::staying);
@@ -149,7 +150,7 @@ public record Bill(long objects, long bytes, long lately, Sum total, List<RuleBi
             for (int month = 1; month <= LONGEST; month++) {
                 int like = Math.min(month, months.size()) - 1;
                 ahead += staying.get(like).amount() - months.get(like).amount();
-                // What is ahead now may fall behind again: bytes are paid for a while after they are deleted.
+                // A saving can turn into a loss again, because deleted data is billed for a minimum duration.
                 pays = ahead < -ROUNDING ? month + 1 : pays;
             }
             return pays > LONGEST ? OptionalInt.empty() : OptionalInt.of(pays);

@@ -19,10 +19,10 @@ import io.spillway.policy.forecast.Replay;
 import io.spillway.policy.forecast.TrafficLog;
 
 /**
- * Words what a bill's figures assume or cannot know.
+ * Describes the assumptions and unknowns behind a bill's figures.
  *
- * @param lines those that move or delete something
- * @param versioningKnown whether it is known of every object whether an expiry leaves an old version
+ * @param lines the line items that move or delete something
+ * @param versioningKnown whether it is known for every object if an expiry leaves a noncurrent version
  */
 record Caveats(Policy policy, Terms terms, Replay.Result result, List<Line> lines, boolean versioningKnown) {
     List<Caveat> found() {
@@ -98,7 +98,7 @@ record Caveats(Policy policy, Terms terms, Replay.Result result, List<Line> line
     private List<String> finish() {
         if (result.finish().isEmpty()) {
             return result.backlog().bytes() > 0
-                    ? List.of("what is due now never finishes moving under these limits")
+                    ? List.of("the objects that are due now never finish moving under these limits")
                     : List.of();
         }
         List<String> limits = transfers().map(line -> terms.conditions().links().apply(line.target).basis()).distinct()

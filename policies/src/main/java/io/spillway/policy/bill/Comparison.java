@@ -17,7 +17,10 @@ import io.spillway.policy.forecast.Destination;
 import io.spillway.policy.forecast.Replay;
 import io.spillway.policy.price.Tariff;
 
-/** Books one replay to the bill's lines, and again for each target at each other place, with that place's minimums. */
+/**
+ * Records a replay in the bill's line items, and again for each target with each alternative provider's prices and
+ * minimums.
+ */
 final class Comparison implements Replay.Observer {
     /** Each target adds about 25 bookings to every move. */
     private static final int MOST_TARGETS = 4;
@@ -39,7 +42,7 @@ final class Comparison implements Replay.Observer {
         }
     }
 
-    /** The sizes from which another place prices an object in another way. */
+    /** Returns the object sizes at which an alternative's pricing changes. */
     static LongStream thresholds(Terms terms) {
         return terms.market().stream().mapToLong(Tariff::smallBelow);
     }

@@ -15,10 +15,10 @@ import io.spillway.policy.forecast.Traffic;
 import io.spillway.policy.price.Tariff;
 import io.spillway.policy.price.Tariff.Unread;
 
-/** What one rule moves into one target, or brings back from it, added up. */
+/** The totals of what one rule moves to, or recalls from, one target. */
 final class Line {
     static final String HERE = Cohort.HERE;
-    /** The weeks that are looked at one by one, after what is due at once. */
+    /** The number of weeks that are reported individually, after the moves due immediately. */
     static final int WEEKS = 13;
 
     final Action action;
@@ -26,23 +26,23 @@ final class Line {
     final Optional<Tariff> tariff;
     private final Months months;
     private final double until;
-    /** How long the target is paid for at least. */
+    /** The target's minimum billed storage duration. */
     private final Duration least;
     private final long usefulFrom;
 
     Lot moved = Lot.NONE;
-    /** What has to be transferred: all but what protection has put into the target already. */
+    /** Counts the data to transfer, which excludes protection copies already in the target. */
     Lot sent = Lot.NONE;
-    /** What moving home does not pay back in ten years. */
+    /** The objects whose move does not pay back in ten years. */
     Lot useless = Lot.NONE;
-    /** By the week in which they move; the first place is for what moves at once. */
+    /** The moves by week. Index 0 holds those due immediately. */
     final Lot[] weeks = new Lot[WEEKS + 1];
     final Lot[] expected = new Lot[WEEKS + 1];
-    /** In the target, as it is paid: at least for the class's least time. */
+    /** The billed storage in the target, including the class's minimum duration. */
     final Occupancy paid = new Occupancy();
-    /** In the target for as long as they are there. */
+    /** The storage actually used in the target. */
     final Occupancy kept = new Occupancy();
-    /** The same by where they would be without the policy; {@link #HERE} or a target. */
+    /** The storage that the objects would use without the policy, by location: {@link #HERE} or a target. */
     final Map<String, Occupancy> instead = new TreeMap<>();
     /** The reads of what was sent, by where it came from. */
     final Map<String, Traffic> fetched = new TreeMap<>();

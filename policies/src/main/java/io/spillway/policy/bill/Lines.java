@@ -25,7 +25,7 @@ import io.spillway.policy.price.Money;
 import io.spillway.policy.price.Tariff;
 import io.spillway.policy.price.Tariff.Stock;
 
-/** Books what a replay does to the lines of a bill, and prices them. */
+/** Records a replay's moves as the line items of a bill, and prices them. */
 final class Lines implements Replay.Observer {
     private final Policy policy;
     private final Terms terms;
@@ -34,7 +34,7 @@ final class Lines implements Replay.Observer {
     private final Map<String, Replay.Amount> soon = new HashMap<>();
     /** The run that takes the last of what is due soon. */
     private final Instant soonUntil;
-    /** What the first run has moved by then counts as moved at once. */
+    /** Moves of the first run that finish before this time count as immediate. */
     private final Instant atOnce;
     /** The copies that protection makes; empty without a target for them. */
     final Optional<Line> copies;
@@ -133,7 +133,7 @@ final class Lines implements Replay.Observer {
         return policy.protect().target().filter(target::equals).isPresent();
     }
 
-    /** Without a price for staying, every move may be of use. */
+    /** Returns the smallest object size whose move pays back; 0 if the prices to compare are unknown. */
     private long usefulFrom(String target) {
         Tariff there = terms.targets().get(target);
         return there == null || terms.here().isEmpty() || isProtectedIn(target)
@@ -250,7 +250,7 @@ final class Lines implements Replay.Observer {
             return Money.ZERO;
         }
         long there = terms.alreadyIn(line.target);
-        // What comes back saves the cheapest bytes, which are the last ones.
+        // A recall saves the bytes in the last, cheapest price tier.
         double already = line.action instanceof Action.Tier ? there : Math.max(0, there - whole.bytes());
         return prices.storage(whole, already, months.length(month)).plus(prices.reading(whole, terms.readShare()))
                 .times(prices.billed(mine) / billed);

@@ -1,23 +1,22 @@
 package io.spillway.policy.bill;
 
 /**
- * Some objects as their prices see them, in the target and where they come from. Numbers are broken where small objects share
- * remote ones.
+ * The billable quantities of a group of objects. Counts are fractional where small objects share a pack.
  *
- * @param remote objects in the target
- * @param small those that the target pays in another way, because they are small
- * @param parts requests besides one for each remote object
- * @param homeSmall objects that are small where they come from
+ * @param remote the number of remote objects
+ * @param small the remote objects that the target bills as small
+ * @param parts the requests beyond one per remote object
+ * @param homeSmall the objects that their source bills as small
  */
 record Lot(double objects, double bytes, double remote, double small, double smallBytes, double parts,
         double homeSmall, double homeSmallBytes) {
     static final Lot NONE = new Lot(0, 0, 0, 0, 0, 0, 0, 0);
 
     /**
-     * One object.
+     * Returns the quantities of one object.
      *
-     * @param smallBelow the size under which the target counts an object as small
-     * @param homeSmallBelow the same where it comes from
+     * @param smallBelow the target's small-object threshold
+     * @param homeSmallBelow the source's small-object threshold
      */
     static Lot of(long size, RemoteLayout layout, long smallBelow, long homeSmallBelow) {
         double remote = layout.share(size);

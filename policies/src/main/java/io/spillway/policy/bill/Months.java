@@ -22,7 +22,7 @@ public final class Months {
         end = Instant.ofEpochMilli(begins[COUNT]);
     }
 
-    /** Where the twelfth ends. */
+    /** Returns the end of the twelfth month. */
     Instant end() {
         return end;
     }
@@ -36,9 +36,9 @@ public final class Months {
         return Duration.ofMillis(begins[month + 1] - begins[month]);
     }
 
-    /** How many months have passed then, with the part of the last one: from 0 to {@link #COUNT}. */
+    /** Returns the fractional number of months elapsed at the instant, from 0 to {@link #COUNT}. */
     public double passed(Instant instant) {
-        // Two instants of the language are too far away to be counted in milliseconds.
+        // Instant.MIN and Instant.MAX would overflow as milliseconds.
         if (!instant.isBefore(end)) {
             return COUNT;
         }

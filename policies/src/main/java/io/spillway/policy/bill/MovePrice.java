@@ -15,7 +15,7 @@ import io.spillway.policy.price.Tariff.Stock;
  */
 public record MovePrice(Tariff there, RemoteLayout layout) {
     private static final Duration MONTH = Duration.ofDays(365).dividedBy(12);
-    /** Bytes that lie in a class already: past the first gigabytes, which some providers give away. */
+    /** The bytes assumed to be stored already, so that a provider's free tier does not distort the price. */
     private static final double USUAL = 1e12;
     private static final List<Double> READ = List.of(0.0, 0.0);
 
@@ -28,7 +28,7 @@ public record MovePrice(Tariff there, RemoteLayout layout) {
         return there.uploads(lot.remote(), lot.parts());
     }
 
-    /** Keeping an object of this size for a month, among many others. */
+    /** Returns the marginal cost of storing an object of this size for a month. */
     private Money month(long bytes) {
         return month(lot(bytes), READ);
     }
@@ -37,7 +37,7 @@ public record MovePrice(Tariff there, RemoteLayout layout) {
         return there.storage(new Stock(lot.remote(), lot.bytes(), lot.small(), lot.smallBytes(), unread), USUAL, MONTH);
     }
 
-    /** Keeping it for so many months, in which nobody reads it. */
+    /** Returns the cost of storing an unread object for {@code count} months. */
     Money months(long bytes, int count) {
         Lot lot = lot(bytes);
         if (there.watched().unread().isEmpty()) {
@@ -56,7 +56,7 @@ public record MovePrice(Tariff there, RemoteLayout layout) {
         return sum;
     }
 
-    /** What so much costs a month that lies there already. */
+    /** Returns the monthly cost of data that is already in the target. */
     public Money standing(long objects, long bytes) {
         return there.storage(new Stock(objects, bytes, 0, 0, READ), 0, MONTH);
     }

@@ -5,7 +5,7 @@ import java.util.List;
 
 import io.spillway.policy.price.Tariff.Stock;
 
-/** How much lies in a place in each month, as the month's average. Times are as {@link Months#passed} tells them. */
+/** The average storage used in one location in each month. Times are in the units of {@link Months#passed}. */
 final class Occupancy {
     private static final int REMOTE = 0;
     private static final int BYTES = 1;
@@ -18,9 +18,9 @@ final class Occupancy {
     private static final int UNREAD = 7;
     private static final int QUANTITIES = UNREAD + 2;
 
-    /** What comes or goes in a month, for the rest of that month. */
+    /** Each month's changes, prorated for the rest of that month. */
     private final double[][] broken = new double[Months.COUNT + 1][QUANTITIES];
-    /** What comes or goes with the beginning of a month, for good. */
+    /** The changes that apply in full from the start of each month on. */
     private final double[][] whole = new double[Months.COUNT + 2][QUANTITIES];
 
     void add(Lot lot, double from, double until) {
@@ -79,7 +79,7 @@ final class Occupancy {
         return sums;
     }
 
-    /** The same objects as they would lie where they come from. */
+    /** Returns the month's average storage as the objects' source would bill it. */
     Stock averageAtHome(int month) {
         double[] sums = sums(month);
         return new Stock(sums[OBJECTS], sums[BYTES], sums[HOME_SMALL], sums[HOME_SMALL_BYTES], List.of(0.0, 0.0));

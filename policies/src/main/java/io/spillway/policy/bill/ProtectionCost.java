@@ -21,7 +21,7 @@ final class ProtectionCost {
      * S3 bills a listing as it does an upload.
      */
     static final int UPLOADS_AND_LISTINGS = 7;
-    /** It reads the owner's marker before each upload and before it prunes, and verifies the backup. */
+    /** A round reads the owner marker before each upload and before pruning, and verifies the backup. */
     static final int READS = 4;
     private static final Duration MONTH = Duration.ofDays(30);
     private static final long GIB = 1L << 30;
@@ -67,7 +67,10 @@ final class ProtectionCost {
         return protect.lockExtension(tariff.filter(prices -> prices.least().days() > 0).isPresent());
     }
 
-    /** Prices the lock renewals of so many packs over a time. Each takes a HEAD and a PUT in the packs' class. */
+    /**
+     * Prices the lock renewals of the given number of packs over a period. Each takes a HEAD and a PUT in the packs'
+     * class.
+     */
     Money renewals(double packs, Duration time) {
         double count = packs * time.toSeconds() / lockExtension().toSeconds();
         return tariff.filter(_ -> protect.lock()).map(prices -> prices.uploads(count, 0).plus(prices.questions(count)))

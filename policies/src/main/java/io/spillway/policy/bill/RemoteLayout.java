@@ -3,13 +3,13 @@ package io.spillway.policy.bill;
 import java.util.Map;
 
 /**
- * How objects become objects of a target. Bills and engine follow the same one.
+ * How objects are packed and split in a target. Estimates and the engine use the same layout.
  *
- * @param packBytes that small objects share one remote object up to; 0 where each has its own
- * @param packObjects that share one remote object at most
- * @param partsFrom bytes from which a remote object is sent in parts
- * @param partBytes of one part
- * @param others targets in which objects stand otherwise
+ * @param packBytes the maximum size of a pack; 0 disables packing
+ * @param packObjects the maximum number of objects per pack
+ * @param partsFrom the multipart threshold, in bytes
+ * @param partBytes the part size
+ * @param others the targets with a different layout
  */
 public record RemoteLayout(long packBytes, int packObjects, long partsFrom, long partBytes,
         Map<String, RemoteLayout> others) {
@@ -17,22 +17,20 @@ public record RemoteLayout(long packBytes, int packObjects, long partsFrom, long
         others = Map.copyOf(others);
     }
 
-    /** The same in all targets. */
+    /** Creates a layout that applies to all targets. */
     public RemoteLayout(long packBytes, int packObjects, long partsFrom, long partBytes) {
         this(packBytes, packObjects, partsFrom, partBytes, Map.of());
     }
 
-    /** The same in all targets but these. */
     public RemoteLayout but(Map<String, RemoteLayout> targets) {
         return new RemoteLayout(packBytes, packObjects, partsFrom, partBytes, targets);
     }
 
-    /** How objects stand in this target. */
     public RemoteLayout in(String target) {
         return others.getOrDefault(target, this);
     }
 
-    /** Every object alone. */
+    /** Returns a layout without packing. */
     public static RemoteLayout single(long partsFrom, long partBytes) {
         return new RemoteLayout(0, 1, partsFrom, partBytes);
     }

@@ -7,27 +7,27 @@ import java.util.Optional;
 import io.spillway.policy.Rule.Action;
 
 /**
- * When the disks here are full, if data goes on to come as it did in the last 28 days.
+ * Predicts when the local disks fill up at the ingest rate of the last 28 days.
  *
- * @param weekly bytes that come in a week
- * @param staying when nothing moved out any more; empty if that is more than a year away
- * @param moving with the moves of the bill; empty if that is later than the bill's weeks tell
+ * @param weekly the bytes ingested per week
+ * @param staying the date without further moves; empty if more than a year away
+ * @param moving the date with the bill's moves; empty if beyond the bill's weeks
  */
 public record Room(long weekly, Optional<Instant> staying, Optional<Instant> moving) {
     private static final double SECONDS_IN_WEEK = Duration.ofDays(7).toSeconds();
     private static final double WEEKS_IN_YEAR = 52;
 
     /**
-     * Reckons with the weeks of a bill.
+     * Computes the forecast from a bill's weekly moves.
      *
-     * @param from when the bill begins
-     * @param free bytes on the disks then
+     * @param from the start of the bill
+     * @param free the free bytes at that time
      */
     public static Room of(Bill bill, Instant from, long free) {
         double weekly = bill.lately() * 7.0 / Simulation.DAYS_LATELY;
         double left = free;
         for (int week = 0; week <= Line.WEEKS; week++) {
-            // What is due at once makes room before anything new comes.
+            // Moves that are due immediately free space before new data arrives.
             double before = left;
             left += leaving(bill, week) - (week == 0 ? 0 : weekly);
             if (left < 0) {
@@ -46,7 +46,10 @@ public record Room(long weekly, Optional<Instant> staying, Optional<Instant> mov
         return from.plusSeconds(Math.round(weeks * SECONDS_IN_WEEK));
     }
 
-    /** A local copy that a rule keeps for a while takes its room until then, and so does what expired and may come back. */
+    /**
+     * Returns the bytes freed in a week. Data that a rule keeps locally for a time, or that can still be undeleted, is
+     * freed later.
+     */
     private static double leaving(Bill bill, int number) {
         return bill.weeks().stream().filter(week -> !(week.action() instanceof Action.Expire)
                 || week.target().equals(Line.HERE)).filter(week -> week.week() + switch (week.action()) {

@@ -36,7 +36,10 @@ import io.spillway.policy.forecast.Version;
 public final class Simulation {
     static final int DAYS_LATELY = 28;
     private static final double WEEKS_IN_YEAR = 365 / 7.0;
-    /** Groups of which later objects are expected. Only a policy with very many conditions has more, and those are left out. */
+    /**
+     * Limits the groups that model future objects. Only a policy with very many conditions has more, and those are
+     * ignored.
+     */
     private static final int MOST_GROUPS = 10_000;
 
     private final Policy policy;
@@ -45,12 +48,12 @@ public final class Simulation {
     private final Outlooks outlooks;
     private final Lines lines;
     private final Cohorts cohorts;
-    /** What objects to come are like, by the week in which these were written. */
+    /** Samples that model future objects, by the week in which the samples were written. */
     private final List<Map<Group, Example>> examples = Stream.<Map<Group, Example>>generate(LinkedHashMap::new)
             .limit(Arrivals.WEEKS).toList();
     private final Arrivals arrivals;
     private final RuleNotices notices;
-    /** What is protected in its target already. */
+    /** Counts the data that already has a protection copy in its target. */
     private Lot alreadyCopied = Lot.NONE;
     private boolean versioningKnown = true;
     private double objects;
@@ -82,19 +85,19 @@ public final class Simulation {
     }
 
     /**
-     * Counts objects of which one is known.
+     * Adds a sample that represents several objects.
      *
-     * @param facts with size and creation
-     * @param target that holds its bytes, if one does
-     * @param stays until when rules leave it here, because somebody recalled it
-     * @param weight how many objects it stands for
+     * @param facts must include size and creation time
+     * @param target the target that holds its data, if any
+     * @param stays until when a recall pins it locally
+     * @param weight the number of objects that it represents
      */
     public void add(Facts facts, Optional<String> target, Optional<Instant> stays, double weight) {
         versioningUnknown();
         add(new Version(facts, target, false, stays.orElse(Instant.MIN), Instant.MIN, false), weight);
     }
 
-    /** Counts so many versions like this one. */
+    /** Adds {@code weight} versions like this one. */
     public void add(Version version, double weight) {
         Facts facts = version.facts();
         long size = version.size();
@@ -142,7 +145,7 @@ public final class Simulation {
         return notices.dependsOnAge();
     }
 
-    /** Lets objects like the examples be written each week. */
+    /** Adds each week's projected new objects, modelled on the samples. */
     private void grow(Arrivals all) {
         Map<Group, Example> coming = new LinkedHashMap<>();
         IntStream.range(0, Arrivals.WEEKS)
@@ -151,7 +154,7 @@ public final class Simulation {
                         .forEach((group, example) -> coming.merge(group, example, Example::plus)));
 
         for (int week = 0; week < WEEKS_IN_YEAR && !coming.isEmpty(); week++) {
-            // In the middle of each week, as if they came all through it.
+            // Writing in mid-week approximates writes spread over the week.
             Instant written = terms.from().plus(Duration.ofHours(168L * week + 84));
             double factor = factor(week, all);
             coming.forEach((group, example) -> cohorts.add(example.version.writtenAt(written), group.alike,

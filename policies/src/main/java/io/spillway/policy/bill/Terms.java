@@ -15,20 +15,18 @@ import io.spillway.policy.price.PairPrices;
 import io.spillway.policy.price.Tariff;
 
 /**
- * What a bill is made with, besides the objects.
+ * The inputs of an estimate other than the objects.
  *
- * @param from when the bill begins; what is due by then moves then
- * @param targets the prices of those targets that have any, by the target's name
- * @param already what lies in a target besides, by its name: much storage is cheaper
- * @param here what the objects cost where they are
- * @param alternatives other classes that each target's provider has in the region, by the target's name
- * @param readShare of the tiered bytes that are read and sent home in a month, from 0 to 1
- * @param growth of the data
- * @param until when the objects are deleted, if they are
- * @param layout of the objects in targets
- * @param bytesPerSecond that moves may take; 0 where nobody said
- * @param warnings about the prices
- * @param market the places to compare the targets with
+ * @param from the start; anything due by then moves then
+ * @param targets the known prices, by target name
+ * @param already each target's existing usage, which counts towards volume discounts
+ * @param here the prices of the objects' current location
+ * @param alternatives the provider's other storage classes in the region, by target name
+ * @param readShare the fraction of tiered bytes read back each month, from 0 to 1
+ * @param until when the objects are deleted, if ever
+ * @param bytesPerSecond the bandwidth for moves; 0 if not given
+ * @param warnings warnings about the prices
+ * @param market the prices to compare the targets with
  */
 public record Terms(Instant from, Map<String, Tariff> targets, Map<String, Stored> already, Optional<Tariff> here,
         Map<String, List<Tariff>> alternatives, double readShare, Growth growth, Optional<Instant> until,
@@ -99,7 +97,7 @@ public record Terms(Instant from, Map<String, Tariff> targets, Map<String, Store
                 places.stream().filter(place -> place.book().currency().equals(currency())).toList());
     }
 
-    /** The terms if one target were at another place, also as a mirror. */
+    /** Returns these terms with other prices for one target, including in pairs that contain it. */
     Terms with(String target, Tariff prices) {
         Map<String, Tariff> single = new TreeMap<>(targets);
         single.keySet().removeIf(name -> Destination.members(name).size() > 1);
@@ -115,31 +113,28 @@ public record Terms(Instant from, Map<String, Tariff> targets, Map<String, Store
                 size -> tariff.map(prices -> new MovePrice(prices, there).of(size)).orElse(Money.UNKNOWN));
     }
 
-    /** After twelve months, or when the objects are deleted. */
+    /** Returns the end of the estimate: after twelve months, or when the objects are deleted. */
     Instant end() {
         Instant year = new Months(from).end();
         return until.filter(year::isAfter).orElse(year);
     }
 
-    /** What is in a target. */
     public record Stored(long objects, long bytes) {
         static final Stored NOTHING = new Stored(0, 0);
     }
 
-    /** Bytes that lie in a target already. */
     public long alreadyIn(String target) {
         return already.getOrDefault(target, Stored.NOTHING).bytes();
     }
 
-    /** Objects that will be written, like those that are there. */
+    /** The assumed growth. Future objects resemble the existing ones. */
     public sealed interface Growth {
-        /** None. */
         record None() implements Growth {}
 
-        /** So much more each month, from 0 to 1; all objects are taken as examples. */
+        /** Grows by a fraction, from 0 to 1, each month. All existing objects serve as samples. */
         record Monthly(double share) implements Growth {}
 
-        /** As in the last 28 days, without the weeks that held a bulk import. */
+        /** Grows as in the last 28 days, excluding weeks with a bulk import. */
         record AsLately() implements Growth {}
     }
 }

@@ -16,7 +16,7 @@ import io.spillway.policy.price.Tariff.Stock;
  * @param plain the class of its backups and its marker, which also prices listings
  */
 public record TrafficPrices(Tariff data, Tariff plain) {
-    /** Empty if the target has no prices. */
+    /** Returns the target's prices, if it has any. */
     public static Optional<TrafficPrices> of(Terms terms, String target) {
         return Optional.ofNullable(terms.targets().get(target)).map(data -> new TrafficPrices(data,
                 terms.alternatives().getOrDefault(target, List.of()).stream()

@@ -14,9 +14,9 @@ import io.spillway.policy.price.Money;
 import io.spillway.policy.price.Tariff;
 import io.spillway.policy.price.Tariff.Stock;
 
-/** What makes one rule dearer than its bytes, or may do so later. Each is one sentence with its amount. */
+/** Warns of a rule's costs beyond plain storage. Each warning is one sentence with an amount. */
 record Traps(String rule, Line line, Terms terms, Months months, Sum sum) {
-    /** From this part of a sum on, a cause is worth a sentence. */
+    /** A cost gets a warning if it exceeds this share of the total. */
     private static final double MUCH = 0.2;
     private static final Duration MONTH = Duration.ofDays(365).dividedBy(12);
 
@@ -42,7 +42,7 @@ record Traps(String rule, Line line, Terms terms, Months months, Sum sum) {
         return found.stream().map(trap -> "rule \"" + rule + "\": " + trap).toList();
     }
 
-    /** All that the rule moves in the year, as if it lay there together. */
+    /** Treats everything that the rule moves in the year as stored at the same time. */
     private static Stock stock(Lot lot) {
         return new Stock(lot.remote(), lot.bytes(), lot.small(), lot.smallBytes(), List.of(0.0, 0.0));
     }
@@ -101,7 +101,7 @@ record Traps(String rule, Line line, Terms terms, Months months, Sum sum) {
         if (home.amount() <= month.amount()) {
             return;
         }
-        // Some bytes a month go home free, so the part is looked for.
+        // Some egress is free each month, so the break-even share is found by bisection.
         double low = 0;
         double high = 1;
         while (high - low > 0.001) {
@@ -116,21 +116,21 @@ record Traps(String rule, Line line, Terms terms, Months months, Sum sum) {
         Money reads = prices.reading(all, terms.readShare());
         found.add(reads.amount() > month.amount()
                 ? "reads cost more than storage: %s and %s a month".formatted(money(reads), money(month))
-                : "to bring everything back costs %s; who reads more than %s a month pays more for reads than for storage"
+                : "to bring everything back costs %s; reading more than %s a month costs more than storage"
                         .formatted(money(home), percent == 0 ? "1 %" : percent + " %"));
     }
 
     private void archive(Tariff prices, List<String> found) {
         if (!prices.restores().isEmpty()) {
             found.add(
-                    "what is in %s can be read only after it was restored, which takes up to %d hours by the cheapest way"
+                    "objects in %s can be read only after a restore, which takes up to %d hours at the cheapest speed"
                             .formatted(prices.place(), prices.restores().getFirst().hours()));
         }
     }
 
     /** Compares with classes that can be read at once and see the same objects as small. */
     private void cheaper(Tariff prices, List<String> found) {
-        // Without what it costs to leave the present place, which is the same for all.
+        // This excludes the cost of leaving the current location, which is the same for every class.
         double ours = firstYear(prices).amount();
         terms.alternatives().getOrDefault(line.target, List.of()).stream()
                 .filter(other -> other.restores().isEmpty() && other.watched().unread().isEmpty()

@@ -45,7 +45,7 @@ record UpkeepCost(Terms terms, Months months, TrafficLog log, List<Line> lines) 
         Traffic packs = log.sum(target, first, first + days, Purpose.MOVES, Purpose.MINIMUM);
         double alive = in(target).filter(line -> line.action instanceof Action.Tier)
                 .mapToDouble(line -> line.paid.average(month).bytes()).sum();
-        // The rules pay for the objects, and compaction for all else that packs hold.
+        // Live objects are billed to the rules, and all other bytes in packs to compaction.
         return prices.month(
                 purpose == Purpose.COMPACTION ? own.storing(Math.max(0, packs.byteDays() - alive * days)) : own,
                 Traffic.reading(0, packs.egress() + alive * terms.readShare())

@@ -9,7 +9,7 @@ import io.spillway.policy.language.TargetPrices.Answer;
 import io.spillway.policy.price.Money;
 import io.spillway.policy.price.Tariff;
 
-/** From which size on it is worth moving an object, because it then costs less than where it is. */
+/** Computes the object size from which a move saves money. */
 public final class Worth {
     static final int TEN_YEARS = 120;
     private static final int LONGEST = 1200;
@@ -18,7 +18,7 @@ public final class Worth {
 
     private Worth() {}
 
-    /** Answers for the targets and the price for staying that are known. */
+    /** Returns a break-even lookup for the given target and source prices. */
     public static TargetPrices of(Map<String, Tariff> targets, Optional<Tariff> here, RemoteLayout layout) {
         return (target, months) -> {
             Tariff there = targets.get(target);

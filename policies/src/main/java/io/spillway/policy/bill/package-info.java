@@ -1,6 +1,6 @@
 /**
- * What a policy will cost: the same rules over the same facts, with prices beside them. What can be counted is counted, and
- * nothing here reads a clock, a file or a catalogue.
+ * Estimates a policy's cost by applying prices to the same rules and facts that the engine uses. Nothing here reads a
+ * clock, a file or a catalogue.
  */
 @NullMarked
 package io.spillway.policy.bill;

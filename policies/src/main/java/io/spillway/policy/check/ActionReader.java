@@ -17,10 +17,10 @@ import io.spillway.policy.yaml.Problems;
 import io.spillway.policy.yaml.Yaml;
 
 /**
- * Reads what stands under {@code then}.
+ * Parses a rule's {@code then}.
  *
- * @param knownTargets empty where any target will do
- * @param knownStoragePolicies empty where any will do
+ * @param knownTargets empty to accept any target
+ * @param knownStoragePolicies empty to accept any storage policy
  */
 record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> knownStoragePolicies,
         Problems problems) {
@@ -35,7 +35,7 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
     /** The name of another site. */
     static final Pattern SITE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
 
-    /** As configurations may name a storage policy. */
+    /** Matches the storage policy names that a configuration allows. */
     private static final Pattern STORAGE_POLICY = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,63}");
 
     static String remedy() {
@@ -94,7 +94,7 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
         }).map(_ -> action);
     }
 
-    /** What an object's end depends on has to outlast it. So only another site counts, which keeps what it has. */
+    /** The replica that an expiry requires must outlive the object, so only another site qualifies. */
     private Optional<Action> expire(Fields then) {
         Optional<Fields> settings = then.optional("expire")
                 .flatMap(node -> Fields.of("\"expire\"", node, Set.of("requires"), Set.of(), problems));
@@ -161,7 +161,7 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
             problems.add(written.items().get(2).at(), "more than two targets",
                     "name two: each has a copy of every object, and the price of each is paid");
         } else if (written.items().size() < 2) {
-            problems.add(written.at(), "a list of targets has two", PAIR);
+            problems.add(written.at(), "a list of targets must have exactly two", PAIR);
         } else if (targets.size() == 2 && targets.getFirst().text().equals(targets.getLast().text())) {
             problems.add(targets.getLast().at(), "target \"" + targets.getLast().text()
                     + "\" is named twice, and two copies in one target are lost together",
@@ -174,7 +174,7 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
 
     boolean isKnown(Yaml.Scalar target) {
         if (target.text().contains("+")) {
-            problems.add(target.at(), "\"" + target.text() + "\" is no target",
+            problems.add(target.at(), "\"" + target.text() + "\" is not a valid target name",
                     "for copies in two targets write \"tier: [" + target.text().replace("+", ", ") + "]\"");
             return false;
         }

@@ -5,11 +5,10 @@ import java.util.List;
 import io.spillway.policy.Policy;
 import io.spillway.policy.yaml.Problem;
 
-/** What a check found. */
 public sealed interface CheckResult {
     record Accepted(Policy policy) implements CheckResult {}
 
-    /** At least one problem, in the order of the text. */
+    /** The policy is invalid. It has at least one problem, and they are in text order. */
     record Rejected(List<Problem> problems) implements CheckResult {
         public Rejected {
             problems = List.copyOf(problems);

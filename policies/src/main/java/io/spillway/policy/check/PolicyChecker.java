@@ -36,7 +36,7 @@ public final class PolicyChecker {
     private static final Set<String> KEYS = Set.of("apiVersion", "policy", "applies", "zone", "run", "window",
             "budget", "minStay", "brake", "replicate", "order", "protect", "rules");
     private static final Set<String> LATER = Set.of("priority", "timeline", "expire");
-    /** Each is compared with each one of every other policy. */
+    /** The limit exists because each bucket pattern is compared with every pattern of every other policy. */
     private static final int MOST_CONTAINERS = 100;
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,62}");
     private static final Pattern BRAKE = Pattern.compile("([1-9][0-9]?|100) ?%");
@@ -46,16 +46,16 @@ public final class PolicyChecker {
     private final ConditionLanguage language = new ConditionLanguage();
 
     /**
-     * The policy that the text describes, or what is wrong with it. A text that is not YAML has one problem; otherwise all that
-     * can be found at once are told.
+     * Parses and validates a policy. Invalid YAML gives one problem; otherwise all detectable problems are reported
+     * together.
      *
-     * @param knownTargets the names of the targets that rules may tier to
+     * @param knownTargets the targets that rules may tier to
      */
     public CheckResult check(String text, Set<String> knownTargets, TargetPrices prices) {
         return check(text, Optional.of(knownTargets), Optional.empty(), prices);
     }
 
-    /** The same where the storage policies are known too. */
+    /** Checks a policy against the known targets and storage policies. */
     public CheckResult check(String text, Known known, TargetPrices prices) {
         return check(text, Optional.of(known.targets()), Optional.of(known.storagePolicies()), prices);
     }
@@ -68,17 +68,17 @@ public final class PolicyChecker {
         }
     }
 
-    /** The same where no prices are known. */
+    /** Checks a policy without prices. */
     public CheckResult check(String text, Set<String> knownTargets) {
         return check(text, knownTargets, TargetPrices.NONE);
     }
 
-    /** The same where any target will do. */
+    /** Checks a policy without prices, accepting any target name. */
     public CheckResult check(String text) {
         return check(text, TargetPrices.NONE);
     }
 
-    /** The same where any target will do, and some have prices. */
+    /** Checks a policy, accepting any target name. */
     public CheckResult check(String text, TargetPrices prices) {
         return check(text, Optional.empty(), Optional.empty(), prices);
     }
@@ -116,7 +116,7 @@ public final class PolicyChecker {
         };
     }
 
-    /** Everything, if the text does not say any more what it is for: nobody knows then what would be left without its holds. */
+    /** Returns the policy's scope, or all buckets if that is unreadable, so that no bucket loses its holds. */
     private static Scope scopeOf(String text) {
         Problems problems = new Problems();
         try {
@@ -197,13 +197,13 @@ public final class PolicyChecker {
             if (BRAKE.matcher(written.text()).matches()) {
                 return Optional.of(Integer.parseInt(written.text().replace("%", "").strip()));
             }
-            problems.add(written.at(), "\"" + written.text() + "\" is no part of a bucket", remedy);
+            problems.add(written.at(), "\"" + written.text() + "\" is not a valid percentage", remedy);
             return Optional.empty();
         }).orElse(Policy.BRAKE);
     }
 
     private static Optional<String> site(Fields fields, Problems problems) {
-        String remedy = "write the name of the other site, as in \"replicate: cloud\"; spillway site status tells it";
+        String remedy = "write the name of the other site, as in \"replicate: cloud\"; spillway site status shows it";
         return fields.optionalText("replicate", remedy).flatMap(written -> {
             if (ActionReader.SITE.matcher(written.text()).matches()) {
                 return Optional.of(written.text());
@@ -213,15 +213,15 @@ public final class PolicyChecker {
         });
     }
 
-    /** In which order another site gets what changes; empty if large objects may come after later small ones. */
+    /** Reads {@code order: strict}. Without it, small objects may overtake large ones during site replication. */
     private static Optional<String> strict(Fields fields, Problems problems) {
         String remedy = "write \"order: strict\" beside \"replicate: NAME\", or leave it out: large objects hold up no small ones"
                 + " then";
         return fields.optionalText("order", remedy).filter(written -> {
             if (!written.text().equals("strict")) {
-                problems.add(written.at(), "\"" + written.text() + "\" is no order", remedy);
+                problems.add(written.at(), "\"" + written.text() + "\" is not a valid order", remedy);
             } else if (!fields.has("replicate")) {
-                problems.add(written.at(), "\"order\" says how another site gets the buckets, and none does", remedy);
+                problems.add(written.at(), "\"order\" applies only to replicated buckets, and this policy replicates none", remedy);
             } else {
                 return true;
             }
@@ -281,11 +281,11 @@ public final class PolicyChecker {
         return globs;
     }
 
-    /** What a policy in force still does, as this release reads its text. */
+    /** An active policy as this release parses it. */
     public sealed interface Standing {
         Policy policy();
 
-        /** All that it says. */
+        /** The policy is valid, and applies in full. */
         record Whole(Policy policy) implements Standing {}
 
         /**

@@ -46,7 +46,7 @@ record ProtectionReader(ActionReader actions, Problems problems) {
 
     private boolean isOneTarget(Yaml.Scalar target) {
         if (target.text().contains("+")) {
-            problems.add(target.at(), "\"" + target.text() + "\" is no target", "name one target");
+            problems.add(target.at(), "\"" + target.text() + "\" is not a valid target name", "name one target");
             return false;
         }
         return actions.isKnown(target);

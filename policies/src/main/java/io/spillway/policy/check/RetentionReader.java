@@ -16,7 +16,7 @@ import io.spillway.policy.yaml.Fields;
 import io.spillway.policy.yaml.Problems;
 import io.spillway.policy.yaml.Yaml;
 
-/** Reads what stands under {@code retain}. Neither setting has a default, since a lock cannot be taken back. */
+/** Reads the settings under {@code retain}. Neither has a default, since a lock cannot be undone. */
 record RetentionReader(Function<String, Compiled> language, Problems problems) {
     /** The hundred years that S3 allows. */
     private static final Duration LONGEST = Duration.ofDays(36_500);
@@ -36,7 +36,7 @@ record RetentionReader(Function<String, Compiled> language, Problems problems) {
         Optional<Action.Retain.Mode> mode = Stream.of(Action.Retain.Mode.values())
                 .filter(known -> known.name().equalsIgnoreCase(written.text())).findFirst();
         if (mode.isEmpty()) {
-            problems.add(written.at(), "\"" + written.text() + "\" is no mode of object lock", MODE);
+            problems.add(written.at(), "\"" + written.text() + "\" is not an Object Lock mode", MODE);
         }
         return mode;
     }
@@ -46,7 +46,7 @@ record RetentionReader(Function<String, Compiled> language, Problems problems) {
                 + written.text()) instanceof Compiled.Ready(Predicate.NowIs(Relation relation, ObjectDate date)))
                 || relation != Relation.LESS || written.text().contains("||")
                 || !date.from(Instant.EPOCH).isAfter(Instant.EPOCH)) {
-            problems.add(written.at(), "\"" + written.text() + "\" is no date after the object's own", UNTIL);
+            problems.add(written.at(), "\"" + written.text() + "\" is not a date after the object's own", UNTIL);
             return Optional.empty();
         }
         if (date.shortest().compareTo(LONGEST) > 0) {

@@ -25,9 +25,9 @@ import io.spillway.policy.yaml.Problems;
 import io.spillway.policy.yaml.Yaml;
 import io.spillway.policy.yaml.Yaml.Position;
 
-/** Reads the rules in order, and sees what one means for those after it. */
+/** Parses a policy's rules in order, and rejects those that earlier rules shadow. */
 final class RulesReader {
-    /** Every rule is asked about every object. */
+    /** The limit exists because every rule is evaluated for every object. */
     private static final int MOST_RULES = 200;
     private static final int LONGEST_NAME = 100;
     private static final int MOST_STEPS = 10;
@@ -103,7 +103,7 @@ final class RulesReader {
         }
     }
 
-    /** One step of a timeline: from this age on. */
+    /** Holds the action that a timeline applies from a given age on. */
     private record Step(Age age, Action then) {}
 
     /** @param length by which steps are ordered */
@@ -232,7 +232,7 @@ final class RulesReader {
         }
         fields.optionalText("order", "write \"order: coldest\"").filter(order -> !order.text().equals("coldest"))
                 .ifPresent(order -> problems.add(order.at(), "unknown order \"" + order.text() + "\"",
-                        "write \"order: coldest\", which is also what a rule does that says nothing"));
+                        "write \"order: coldest\", which is also the default"));
     }
 
     private Optional<String> name(Yaml.Scalar scalar) {
@@ -243,7 +243,7 @@ final class RulesReader {
             return Optional.empty();
         }
         if (!names.add(name)) {
-            problems.add(scalar.at(), "rule \"" + name + "\" is there twice", "give each rule a name of its own");
+            problems.add(scalar.at(), "rule \"" + name + "\" appears twice", "give each rule a name of its own");
         }
         return Optional.of(name);
     }

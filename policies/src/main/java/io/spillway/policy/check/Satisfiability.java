@@ -36,7 +36,7 @@ final class Satisfiability {
     /** Sizes are whole bytes and times whole nanoseconds, so that each fact's bounds are a range of whole numbers. */
     private static boolean contradict(List<Predicate> parts) {
         Map<String, List<Bound>> bounds = new HashMap<>();
-        // No object is smaller than nothing.
+        // A size is never negative.
         bounds.put("size", new ArrayList<>(List.of(new Bound(Relation.GREATER_OR_EQUAL, BigInteger.ZERO))));
         bounds.put("place", new ArrayList<>(List.of(new Bound(Relation.GREATER_OR_EQUAL, BigInteger.ONE))));
         parts.forEach(part -> {
@@ -68,7 +68,7 @@ final class Satisfiability {
         return BigInteger.valueOf(seconds).multiply(NANOS).add(BigInteger.valueOf(nanos));
     }
 
-    /** If any number fulfils all bounds, then one beside a bound does: the greatest lower bound, and no gap is wider than one. */
+    /** If any number satisfies all bounds, so does a number within 1 of some bound, so only those are tried. */
     private static boolean exclude(List<Bound> bounds) {
         return bounds.stream().flatMap(bound -> Stream.of(bound.value().subtract(BigInteger.ONE), bound.value(), bound
                 .value().add(BigInteger.ONE))).noneMatch(candidate -> bounds.stream().allMatch(

@@ -1,6 +1,6 @@
 /**
- * From the text of a policy to a policy, or to a list of everything that is wrong with it, each with its place and a remedy.
- * What a later version will know is refused by name, never ignored.
+ * Parses and validates policy files, and reports each problem with its position and a remedy. Keys reserved for later
+ * versions are rejected by name, never ignored.
  */
 @NullMarked
 package io.spillway.policy.check;

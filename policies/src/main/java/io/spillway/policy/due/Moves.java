@@ -6,15 +6,15 @@ import java.util.function.Predicate;
 import io.spillway.policy.Rule.Action;
 
 /**
- * Which actions would take an object somewhere else, or away.
+ * Tests whether an action would move or expire an object.
  *
- * @param from the target that holds its bytes; empty if they are here
- * @param storagePolicy that it has; empty if changes of it do not matter
+ * @param from the target that holds its data; empty if it is local
+ * @param storagePolicy its storage policy; empty to ignore changes of that
  */
 public record Moves(Optional<String> from, Optional<String> storagePolicy) implements Predicate<Action> {
     public static final Moves FROM_HERE = new Moves(Optional.empty());
 
-    /** Moves to targets and back alone. */
+    /** Creates a test that ignores changes of storage policy. */
     public Moves(Optional<String> from) {
         this(from, Optional.empty());
     }

@@ -84,16 +84,16 @@ public final class Outlook {
         return nextDue(instant, _ -> true);
     }
 
-    /** As above, among the rules whose action is of interest: for an object that is here, a recall changes nothing. */
+    /** Returns the current or next due action among those that {@code kind} accepts. */
     public Optional<Due> nextDue(Instant instant, Predicate<Action> kind) {
         return reigns.stream().filter(reign -> !reign.rule().isHold() && kind.test(reign.rule().then())).flatMap(
                 reign -> reign.dueFrom(instant).stream()).min(Comparator.comparing(Due::at)).map(this::sinceCreation);
     }
 
-    /** A time in which one rule decides: from one instant on, and before another. */
+    /** A half-open interval in which one rule decides. */
     public record Term(Instant from, Instant until, Rule rule) {}
 
-    /** All the times in which a rule decides, in order. */
+    /** Returns the periods in which some rule decides, in chronological order. */
     public List<Term> terms() {
         return reigns.stream().flatMap(
                 reign -> reign.when().spans().stream().map(span -> new Term(span.from(), span.until(), reign.rule())))

@@ -20,8 +20,8 @@ import io.spillway.policy.predicate.Predicate.ReadsAtLeast;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outlooks of millions of objects under one policy. Objects for which the policy's conditions say the same, but for time,
- * share one outlook: it is only moved by the time between the days on which they were written. For one thread.
+ * Caches outlooks for millions of objects under one policy. Objects that differ only in time share one outlook, shifted
+ * by the difference between their creation times. Not thread-safe.
  */
 public final class Outlooks {
     /** Bounds the memory; the objects of further groups have their outlooks worked out one by one. */
@@ -50,7 +50,7 @@ public final class Outlooks {
         asksForReads = leaves.stream().anyMatch(leaf -> leaf.asksFor(ElapsedFact.IDLE));
     }
 
-    /** The group of an object of which it is known when it was written. */
+    /** Returns the group of an object, whose creation time must be known. */
     public Alike of(Facts facts) {
         MemoryEvaluation evaluation = new MemoryEvaluation(facts, Instant.EPOCH);
         Path path = hasOwnMtime(facts) ? firstWithMtime : first;
@@ -74,7 +74,7 @@ public final class Outlooks {
         return asksForLocks && until != null && !until.equals(Instant.MIN) && !until.equals(Instant.MAX);
     }
 
-    /** Leads from what one condition says of an object to the next condition, and from the last one to the object's group. */
+    /** A node of the decision tree that maps the values of an object's conditions to its group. */
     private final class Path {
         private final Map<Truth, Path> ways = new EnumMap<>(Truth.class);
         private @Nullable Alike end;
@@ -121,7 +121,7 @@ public final class Outlooks {
             return own;
         }
 
-        /** Moved by the time between the two others. With durations, this would be a fifth of the work of a bill. */
+        /** Shifts an instant by {@code to - from}. Using Duration here would take a fifth of an estimate's time. */
         private static Instant moved(Instant instant, Instant from, Instant to) {
             return instant.equals(Instant.MIN) || instant.equals(Instant.MAX)
                     ? instant

@@ -158,12 +158,12 @@ record TruthOverTime(Instants whenTrue, Instants whenFalse) {
             return parts.stream().map(part -> part.accept(this)).toList();
         }
 
-        /** Such a leaf has the same value at every instant; any one will do to ask it. */
+        /** Evaluates a leaf that does not depend on time, at an arbitrary instant. */
         private TruthOverTime timeless(Predicate leaf) {
             return TruthOverTime.constant(leaf.accept(new MemoryEvaluation(facts, Instant.EPOCH)));
         }
 
-        /** The instants that stand in the relation to the pivot. */
+        /** Returns the instants that satisfy the relation when compared with the pivot. */
         private static Instants around(Instant pivot, Relation relation) {
             Instant after = pivot.plusNanos(1);
             Instants matching = Instants.NONE;

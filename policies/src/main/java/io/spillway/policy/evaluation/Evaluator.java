@@ -16,7 +16,7 @@ import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Truth;
 import io.spillway.policy.predicate.MemoryEvaluation;
 
-/** The one function that carries a policy. */
+/** Decides what a policy does with one object at one instant. */
 public final class Evaluator {
     private Evaluator() {}
 
@@ -29,8 +29,8 @@ public final class Evaluator {
     }
 
     /**
-     * The same for an object of which no other site is known to have a copy: a rule that expires it only then leaves it to the
-     * placement rules.
+     * Evaluates an object with no known site replica. If the deciding expiry rule requires one, the placement rules
+     * decide instead.
      */
     public static Verdict withoutCopy(PolicyVersion version, Facts facts, Instant instant) {
         Verdict verdict = evaluate(version, facts, instant);
@@ -47,7 +47,7 @@ public final class Evaluator {
                 rule -> rule.matches(evaluation), () -> new EnumMap<>(Truth.class), Collectors.toList()));
         List<String> unknown = byTruth.getOrDefault(Truth.UNKNOWN, List.of()).stream().map(Rule::name).toList();
         String policy = version.policy().name();
-        // The first of the least: the order of the file decides among rules of one kind.
+        // min() returns the first of equal elements, so file order decides among rules of one kind.
         Optional<Rule> deciding = byTruth.getOrDefault(Truth.TRUE, List.of()).stream()
                 .filter(rule -> switch (rule.precedence()) {
                     case RETAIN -> false;

@@ -30,7 +30,7 @@ public record Explanation(Facts facts, Instant now) implements PredicateVisitor<
         return predicate.accept(new Explanation(facts, now));
     }
 
-    /** As above for a rule's condition; one that makes room tells first what it waits for. */
+    /** Explains a rule's condition. For a capacity rule, the watermarks come first. */
     public static Explained of(Rule rule, Facts facts, Instant now) {
         if (!rule.judges(facts.place())) {
             return new Explained("about current versions; a rule is about old ones too if it names object.isCurrent,"

@@ -40,7 +40,7 @@ public final class RuleNotices {
 
     private static final class Count {
         private final Rule rule;
-        /** As its author wrote it. */
+        /** The rule's condition without the {@code minStay} that the policy adds. */
         private final Predicate condition;
         private final boolean readsAge;
         /** The condition for every Unicode spelling, if the rule itself is narrower. */
@@ -82,7 +82,7 @@ public final class RuleNotices {
                 .filter(rule -> rule.pressure() == null && !CapacityPolicy.isBorrowed(rule))
                 .map(rule -> new Count(policy, rule))
                 .toList();
-        // An author who uses both in one rule knows the difference.
+        // A rule that uses both upload age and file age needs no warning about their difference.
         this.aged = counts.stream().filter(count -> count.readsAge != count.condition.asksForMtime()).toList();
     }
 

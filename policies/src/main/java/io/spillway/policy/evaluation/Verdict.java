@@ -14,7 +14,7 @@ public sealed interface Verdict {
     /** The rules whose condition is unknown, in the order of the file: they did not match, and are to be counted and shown. */
     List<String> unknownRules();
 
-    /** What is to be done; empty for {@link Stay}. */
+    /** Returns the action to take, or empty for {@link Stay}. */
     Optional<Action> action();
 
     /** No rule matches: the object stays as it is, wherever its bytes are. */

@@ -30,10 +30,10 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
         @Nullable Instant created, @Nullable Instant lastRead, @Nullable Map<String, String> tags,
         @Nullable Instant lockedUntil, Place place, @Nullable Instant mtime, @Nullable Map<String, String> metadata,
         List<Instant> reads, Map<Integer, Folder> folders) {
-    /** The latest so many reads of a version are kept, which fit one row. */
+    /** The number of recent reads that are recorded per version. They fit one row. */
     public static final int MOST_READS = 100;
 
-    /** The place's number, as a policy writes it. */
+    /** The policy-language name of a version's position among the versions of its key. */
     public static final String PLACE = "object.versions";
 
     /** Whether the object is locked, as a policy writes it. */
@@ -76,7 +76,7 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
      */
     public record Place(long number, @Nullable Instant replaced, boolean marker) {
         public static final Place CURRENT = new Place(1, null, false);
-        /** A delete marker that no other version stands behind. */
+        /** Describes a delete marker that is the only version of its key. */
         public static final Place LONE_MARKER = new Place(1, null, true);
 
         public boolean isCurrent() {
@@ -84,7 +84,7 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
         }
     }
 
-    /** Facts of an object of which only its place is known yet. */
+    /** Returns facts with only the account, container and key known. */
     public static Facts of(String account, String container, String key) {
         return new Facts(account, container, key, null, null, null, null);
     }
@@ -220,13 +220,16 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
 
     /** The facts that grow as time passes: the only ones that depend on the instant of an evaluation. */
     public enum ElapsedFact {
-        /** Since this version was written. */
+        /** Measures the time since this version was written. */
         AGE("object.age"),
-        /** Since the file was last modified, else since this version was written. */
+        /** Measures the time since the file was last modified or, if unknown, since this version was written. */
         FILE_AGE("object.fileAge"),
-        /** Since the last read, else since this version was written. */
+        /** Measures the time since the last read or, without one, since this version was written. */
         IDLE("object.idle"),
-        /** Since the next newer version or delete marker was written; missing while the version is current. */
+        /**
+         * Measures the time since the next newer version or delete marker was written; it is missing while the version
+         * is current.
+         */
         NONCURRENT_AGE("object.noncurrentAge");
 
         private final String written;
@@ -235,7 +238,7 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
             this.written = written;
         }
 
-        /** The name as a policy writes it. */
+        /** Returns the name in policy syntax. */
         public String written() {
             return written;
         }
@@ -251,7 +254,7 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
             this.written = written;
         }
 
-        /** The name as a policy writes it. */
+        /** Returns the name in policy syntax. */
         public String written() {
             return written;
         }
@@ -259,7 +262,7 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
 
     /** The facts that are strings. */
     public sealed interface TextFact {
-        /** As a policy writes it. */
+        /** Returns the fact's name in policy syntax. */
         String written();
     }
 
@@ -279,7 +282,7 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
         }
     }
 
-    /** A text as a policy writes it. */
+    /** Quotes a string in policy syntax. */
     public static String quoted(String text) {
         StringBuilder quoted = new StringBuilder("\"");
         text.replace("\\", "\\\\").replace("\"", "\\\"").chars()
@@ -292,7 +295,7 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
     public enum NamedFact implements TextFact {
         /** The whole key. */
         KEY("object.key"),
-        /** What follows the last {@code /} of the key. */
+        /** The name is the part of the key after the last {@code /}. */
         NAME("object.name"),
         /** What follows the last dot of the name, lower case, without the dot; empty when the name has none. */
         EXTENSION("object.extension"),

@@ -10,7 +10,7 @@ import io.spillway.policy.fact.Facts.ElapsedFact;
 
 /** Adds up the folders of objects that come in any order, such as the rows of an inventory. For one thread. */
 public final class FolderTotals {
-    /** About 50 MB of heap. */
+    /** This many folders take about 50 MB of heap. */
     public static final int MOST = 250_000;
 
     private final List<Integer> depths;

@@ -49,11 +49,11 @@ public record ObjectDate(Origin origin, List<Step> steps, ZoneId zone) {
         ElapsedFact fact();
     }
 
-    /** Each moves the date forward. */
+    /** An operation that moves the date forward. */
     public sealed interface Step {
         record Exact(Duration duration) implements Step {}
 
-        /** To the same day and time of a later month, or to that month's last day. */
+        /** Advances to the same day and time of a later month, or to that month's last day. */
         record Months(long count) implements Step {
             @Override
             public String toString() {
@@ -62,7 +62,7 @@ public record ObjectDate(Origin origin, List<Step> steps, ZoneId zone) {
             }
         }
 
-        /** To the midnight at which the year ends. */
+        /** Advances to midnight at the end of the year. */
         record EndOfYear() implements Step {}
     }
 
@@ -97,7 +97,7 @@ public record ObjectDate(Origin origin, List<Step> steps, ZoneId zone) {
         return date;
     }
 
-    /** No date is nearer to its origin. */
+    /** Returns a lower bound of the time from the origin to the date. */
     public Duration shortest() {
         return steps.stream().map(step -> switch (step) {
             case Step.Exact(Duration duration) -> duration;
@@ -106,7 +106,7 @@ public record ObjectDate(Origin origin, List<Step> steps, ZoneId zone) {
         }).reduce(Duration.ZERO, Duration::plus);
     }
 
-    /** No date is further from its origin. */
+    /** Returns an upper bound of the time from the origin to the date. */
     public Duration longest() {
         return steps.stream().map(step -> switch (step) {
             case Step.Exact(Duration duration) -> duration;
@@ -115,14 +115,16 @@ public record ObjectDate(Origin origin, List<Step> steps, ZoneId zone) {
         }).reduce(Duration.ZERO, Duration::plus);
     }
 
-    /** For people: {@code 7 years}; empty if the steps are no mere length of time. */
+    /**
+     * Formats the offset for display, as in {@code 7 years}, or returns empty if the steps are not a plain duration.
+     */
     public Optional<String> length(Function<Duration, String> durations) {
         return steps.isEmpty() || steps.contains(new Step.EndOfYear())
                 ? Optional.empty()
                 : Optional.of(steps.stream().map(step -> text(step, durations)).collect(Collectors.joining(" ")));
     }
 
-    /** For people; only a date that counts from {@code object.created} or {@code object.mtime} can be written so. */
+    /** Formats the date for display. It must count from {@code object.created} or {@code object.mtime}. */
     public String written(Function<Duration, String> durations) {
         String text = origin.fact() == ElapsedFact.FILE_AGE ? Facts.MTIME : "object.created";
         for (Step step : steps) {

@@ -1,8 +1,8 @@
 package io.spillway.policy.fact;
 
-/** The room on the volumes that hold local bytes, in bytes. */
+/** The total and free capacity of the local volumes, in bytes. */
 public record PoolUse(long total, long free) {
-    /** From 0 to 1; a pool without room of its own is full. */
+    /** Returns the used fraction, from 0 to 1. A pool with no capacity counts as full. */
     public double used() {
         return total <= 0 ? 1 : 1 - (double) free / total;
     }

@@ -10,7 +10,7 @@ record Audits(Agenda agenda, TrafficLog log, Conditions.Upkeep settings, Packs p
     static final int PAGE = 1000;
     private static final Duration DAY = Duration.ofDays(1);
     private static final double MOST_LISTINGS_A_DAY = 144;
-    /** What an audit reserves for a listing besides its pages, and for verifying a pack. */
+    /** An audit reserves this many requests for a listing besides its pages, and for verifying a pack. */
     private static final int LISTING = 5;
     private static final int VERIFICATION = 3;
     private static final double SAMPLE = 256 << 10;

@@ -35,7 +35,7 @@ final class Backups {
     static final Duration ROUND = Duration.ofMinutes(1);
     /** Backups omit held inline objects, so under a hold the schedule makes a full one this often. */
     private static final Duration HOLDS_AGAIN = Duration.ofDays(7);
-    /** So many days keep their last backup. */
+    /** The last backup of each day is retained for this many days. */
     private static final int KEPT = 7;
 
     private final Agenda agenda;
@@ -45,7 +45,7 @@ final class Backups {
     /** The target to which each change is backed up at once. */
     private final Optional<String> protecting;
     private final boolean holds;
-    /** What a backup adds by checking and advancing the target's timeline. */
+    /** Each backup adds this traffic by checking and advancing the target's timeline. */
     private final Traffic timeline;
     private final Set<String> owed = new HashSet<>();
 

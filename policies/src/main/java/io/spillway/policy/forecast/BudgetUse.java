@@ -25,7 +25,10 @@ public final class BudgetUse {
         }
     }
 
-    /** So many objects may go, and the others should ask again then. {@link Instant#MAX} means that the target has no price. */
+    /**
+     * Allows {@code count} objects to move now, and the rest to try again at {@code retry}. {@link Instant#MAX} means
+     * that the target has no price.
+     */
     public record Grant(double count, Instant retry) {}
 
     public BudgetUse(Budget budget, Map<Limit, Double> spent, Instant from) {
@@ -35,9 +38,9 @@ public final class BudgetUse {
     }
 
     /**
-     * Takes as many objects of a size as fit.
+     * Charges the budget for as many objects of this size as fit.
      *
-     * @param needed whether they go in any case, as those of a capacity rule do
+     * @param needed whether they move regardless of the budget, as under a capacity rule
      */
     public Grant take(Destination to, long size, double count, boolean needed, Instant now) {
         turn(now);
@@ -70,7 +73,7 @@ public final class BudgetUse {
                 : Money.UNKNOWN;
     }
 
-    /** Takes up to so many bytes of a target's budget, and returns how many it had. */
+    /** Consumes up to {@code wanted} bytes of a target's budget, and returns the bytes granted. */
     double takeBytes(double wanted, Instant now) {
         turn(now);
         double bytes = Math.max(0,

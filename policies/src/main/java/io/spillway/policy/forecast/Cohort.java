@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** Versions that a replay treats as one, with their state in it. They count as if each had their mean size. */
 public final class Cohort {
-    /** Stands where others have a target's name. */
+    /** Denotes the local volumes in place of a target's name. */
     public static final String HERE = "";
 
     /** Bucket by bucket, old versions first, by key, the latest first. */
@@ -27,18 +27,18 @@ public final class Cohort {
 
     /** {@link #HERE}, or the target that the versions were moved to. */
     String place;
-    /** The last one that a rule has given them; empty if none has. */
+    /** The storage policy that a rule last assigned; empty if none has. */
     String storagePolicy = "";
-    /** Their bytes in a target, also as a protecting copy. */
+    /** Tracks the cohort's bytes in a target, including protection copies. */
     Optional<Packs.Share> share = Optional.empty();
     Optional<Replay.Stay> stay = Optional.empty();
     Optional<Replay.Stay> copy = Optional.empty();
-    /** The first tick at which they may move out or expire. */
+    /** The first tick at which the versions may be tiered or expire. */
     int stays;
-    /** The run that looks at them next. */
+    /** The tick of the next run that evaluates the cohort. */
     int wake;
     boolean moving;
-    /** When a rule last hid or deleted them. */
+    /** When a rule last hid or deleted the versions. */
     Instant expired = Instant.MIN;
     boolean hidden;
     boolean deleted;
@@ -80,12 +80,12 @@ public final class Cohort {
         return Math.round(bytes / count);
     }
 
-    /** Where they were when the forecast began. */
+    /** Returns the versions' location at the start of the forecast. */
     public String origin() {
         return traits.copy ? HERE : traits.target;
     }
 
-    /** Whether they are not written yet. */
+    /** Whether the versions are projected future writes. */
     public boolean expected() {
         return traits.expected;
     }
@@ -98,7 +98,7 @@ public final class Cohort {
         return this;
     }
 
-    /** Keeps so many versions, and returns the others. */
+    /** Keeps {@code kept} versions, and returns the rest as a new cohort. */
     Cohort split(double kept) {
         double part = 1 - kept / count;
         Cohort rest = new Cohort(traits, created, fileTime, key, current, count - kept, bytes * part, parts * part);

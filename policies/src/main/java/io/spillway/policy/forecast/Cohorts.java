@@ -23,7 +23,7 @@ import io.spillway.policy.forecast.Cohort.Traits;
  * thread.
  */
 public final class Cohorts {
-    /** About 4 MB, and a second for a year of runs under a daily budget. */
+    /** This many cohorts take about 4 MB, and one second to replay a year under a daily budget. */
     private static final int MOST = 10_000;
     /** From this grain on, buckets and ages no longer keep versions apart. */
     private static final int ACROSS_BUCKETS = 4;
@@ -36,7 +36,7 @@ public final class Cohorts {
     private final List<Cohort> single = new ArrayList<>();
     private final Map<Traits, Cohort> merged = new LinkedHashMap<>();
     private final Map<String, Backups.Bucket> buckets = new HashMap<>();
-    /** So many ticks count as one when versions are merged; 0 while none are. */
+    /** The number of ticks that count as one when versions are merged; 0 before any merging. */
     private int grain;
 
     /** @param sizes from which versions are packed or priced in another way */
@@ -59,7 +59,7 @@ public final class Cohorts {
         return found < 0 ? -found - 1 : found + 1;
     }
 
-    /** Adds so many versions like this one, with their bytes and the parts of their uploads. */
+    /** Adds {@code count} versions like this one, with their bytes and the parts of their uploads. */
     public void add(Version version, Alike alike, double count, double bytes, double parts, boolean expected) {
         String bucket = Objects.requireNonNullElse(version.facts().container(), "");
         Backups.Bucket file = buckets.computeIfAbsent(bucket, _ -> new Backups.Bucket());

@@ -26,11 +26,11 @@ public record Conditions(Optional<Policy> pressed, Map<Budget.Limit, Double> spe
             _ -> Link.steady(Double.POSITIVE_INFINITY, "an unlimited line"), Optional.empty());
 
     /**
-     * The line to a target.
+     * The network link to a target.
      *
-     * @param upload bytes a second at an instant, above zero; likewise {@code download}
-     * @param budget the target's own limits on bytes, of which {@code spent} is used
-     * @param basis where the rate comes from, for people
+     * @param upload the positive rate in bytes per second at an instant; likewise {@code download}
+     * @param budget the target's own byte limits, of which {@code spent} is used
+     * @param basis describes where the rate comes from
      */
     public record Link(ToDoubleFunction<Instant> upload, ToDoubleFunction<Instant> download, Budget budget,
             Map<Budget.Limit, Double> spent, String basis) {

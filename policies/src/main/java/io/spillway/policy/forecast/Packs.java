@@ -27,7 +27,7 @@ final class Packs {
     /** A large object is fetched in ranges of this size. */
     private static final double RANGE = 4 << 20;
     private static final long MONTH = Duration.ofDays(30).toSeconds();
-    /** Sums of fractions do not return to exactly zero. */
+    /** The tolerance for floating-point sums, which do not return to exactly zero. */
     private static final double NOTHING = 1e-9;
 
     private final Agenda agenda;
@@ -50,7 +50,7 @@ final class Packs {
         /** Bytes that versions point to; {@code kept} adds those in their grace period. */
         private double referenced;
         private double kept;
-        /** When its dead bytes have to go. */
+        /** The deadline for compacting the pack. */
         private Optional<Instant> due = Optional.empty();
         private Optional<Pack> successor = Optional.empty();
 
@@ -66,7 +66,7 @@ final class Packs {
         }
     }
 
-    /** Where a cohort was put. */
+    /** A cohort's position in a pack. */
     record Share(Pack first, double offset) {
         Pack pack() {
             Pack pack = first;
@@ -81,7 +81,7 @@ final class Packs {
         }
     }
 
-    /** Cohorts that travel together. */
+    /** Cohorts that are transferred together. */
     static final class Load {
         final List<Cohort> cohorts = new ArrayList<>();
         private final Destination to;
@@ -224,7 +224,7 @@ final class Packs {
         return all;
     }
 
-    /** Of a pair, one target is read. */
+    /** Returns the target from which a pack is read, preferring the member of a pair that is not an archive. */
     private String source(Pack pack) {
         return Destination.members(pack.target.name()).stream()
                 .min(Comparator.comparing(member -> destinations.apply(member).isArchive())).orElseThrow();
@@ -245,7 +245,7 @@ final class Packs {
                     } else if (pack.kept <= NOTHING * pack.bytes) {
                         remove(pack, 1);
                     } else if (conditions.upkeep().isPresent()) {
-                        // After the others that die at this instant.
+                        // This is deferred until all other deletions at this instant have happened.
                         agenda.after(Duration.ZERO, () -> wear(pack));
                     }
                 }));

@@ -20,7 +20,7 @@ import io.spillway.policy.Rule;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.forecast.Timeline.Kind;
 
-/** Plays a policy's runs over cohorts, in the order of time, and decides as the engine's runs do. For one use. */
+/** Simulates a policy's runs over cohorts in time order, with the engine's decisions. An instance is used once. */
 public final class Replay {
     private final Policy policy;
     private final Conditions conditions;
@@ -34,13 +34,13 @@ public final class Replay {
     private final Transfers transfers;
     private final BudgetUse budget;
     private final List<Cohort> cohorts;
-    /** By run. An entry whose cohort has got another run since is stale. */
+    /** The cohorts to evaluate, by run. An entry is stale if its cohort has been rescheduled. */
     private final Map<Integer, List<Cohort>> due = new HashMap<>();
     private final Set<String> unpriced = new TreeSet<>();
     private boolean budgetBinds;
     private int tick = -1;
 
-    /** Hears what happens, in the order of time. A cohort's amounts are valid during the call only. */
+    /** Receives the replay's events in time order. A cohort's amounts are valid only during the call. */
     public interface Observer {
         Stay arrived(Cohort cohort, Move move);
 
@@ -59,9 +59,9 @@ public final class Replay {
     public record Move(Optional<Rule> rule, String from, String target, Instant planned, Instant at, double packs,
             double reads) {}
 
-    /** The time after a move. */
+    /** The period that moved versions spend at their destination. */
     public interface Stay {
-        /** These of the versions that moved have left. */
+        /** Reports that this part of the moved versions has left the destination. */
         void ends(Cohort cohort, Instant at);
     }
 
@@ -186,7 +186,7 @@ public final class Replay {
         }
     }
 
-    /** Until a tick, or until something else changes for the cohort. */
+    /** Schedules the cohort's next evaluation for the tick, or for its next change if that is earlier. */
     private void sleep(Cohort cohort, int until) {
         int next = Math.min(until, cohort.traits.timeline().nextChange(tick));
         next = cohort.stays > tick ? Math.min(next, cohort.stays) : next;

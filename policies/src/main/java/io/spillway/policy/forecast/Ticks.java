@@ -33,7 +33,7 @@ public final class Ticks {
         all.forEach((instant, isRun) -> runs.set(from(instant), isRun));
     }
 
-    /** Also the tick that stands for "not before the end". */
+    /** Returns the number of ticks, which also serves as the tick for "at or after the end". */
     int count() {
         return instants.length;
     }

@@ -51,7 +51,10 @@ record Timeline(List<Step> steps) {
         return steps.size() == 1 && steps.getFirst().rule == NO_RULE;
     }
 
-    /** Equal for timelines whose steps fall into the same spans of so many ticks. The first run stays apart. */
+    /**
+     * Rounds the steps up to spans of {@code grain} ticks, so that similar timelines become equal. The first run stays
+     * separate.
+     */
     Timeline coarse(int grain) {
         return grain == 1
                 ? this

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * ones must come key by key, the latest first. For one thread.
  */
 final class Timelines {
-    /** Of a key with more versions, only the nearest newer ones change a version's place. */
+    /** Only this many of the nearest newer versions affect a version's position. */
     private static final int MOST_NEWER = 100;
 
     private final Policy policy;
@@ -37,7 +37,7 @@ final class Timelines {
     private final boolean judgesOld;
     private final boolean ownLocks;
     private final Map<String, Integer> positions = new HashMap<>();
-    /** Of the key at hand, the nearest first. */
+    /** The newer versions of the current key, nearest first. */
     private final Deque<Newer> newer = new ArrayDeque<>();
     /** The tick from which a new delete marker is on top of the key at hand. */
     private int marked = Integer.MAX_VALUE;

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What each target counts on each day of a replay, and what for. It does not change after the replay. */
+/** Each target's billable traffic, by day and purpose, in a replay. It does not change after the replay. */
 public final class TrafficLog {
     private static final double DAY = Duration.ofDays(1).toMillis();
 
@@ -50,13 +50,13 @@ public final class TrafficLog {
         this.moved = new double[days];
     }
 
-    /** Counts in both targets of a pair. */
+    /** Records traffic for a target, or for both targets of a pair. */
     void add(String target, Purpose purpose, Instant at, Traffic traffic) {
         int day = (int) day(at);
         series(target, purpose).forEach(series -> series.daily[day] = series.daily[day].plus(traffic));
     }
 
-    /** So many more bytes are stored from then on. */
+    /** Records a change in stored bytes from this instant on. */
     void store(String target, Purpose purpose, Instant at, double bytes) {
         series(target, purpose).forEach(series -> {
             series.change(Math.min(day(at), end), bytes);
@@ -82,7 +82,7 @@ public final class TrafficLog {
         return List.copyOf(targets.keySet());
     }
 
-    /** The bytes that rules have moved out or recalled in the first so many days. */
+    /** Returns the bytes that rules tiered or recalled in the first {@code until} days. */
     public double moved(int until) {
         return Arrays.stream(moved).limit(until).sum();
     }

@@ -8,7 +8,7 @@ import io.spillway.policy.Window;
 
 /** Sends bytes over one direction of a line, one move after the other, within the policy's window and the target's budget. */
 final class TransferQueue {
-    /** Rates and windows are looked up again at multiples of so many seconds. */
+    /** The interval at which rates and windows are looked up again. */
     private static final long STEP = 15 * 60;
 
     private final ToDoubleFunction<Instant> rate;
@@ -17,7 +17,7 @@ final class TransferQueue {
     private final Instant end;
     private Instant free = Instant.MIN;
 
-    /** So many objects of a cohort have arrived then. */
+    /** The number of a cohort's objects that were sent, and when they arrive. */
     record Sent(double count, Instant arrival) {}
 
     TransferQueue(ToDoubleFunction<Instant> rate, Window window, BudgetUse budget, Instant end) {

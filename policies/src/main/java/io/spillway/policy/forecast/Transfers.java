@@ -28,9 +28,12 @@ import io.spillway.policy.forecast.TrafficLog.Purpose;
 
 /** Carries out the moves of a replay: queues them on their lines, commits them when they arrive, and releases the former bytes. */
 final class Transfers {
-    /** What arrives within this time counts as arriving together. */
+    /** Transfers that finish within this interval count as arriving together. */
     private static final Duration TOGETHER = Duration.ofHours(6);
-    /** The throughput of the last months tells how a backlog goes on. Whole months hold whole periods of a budget. */
+    /**
+     * The throughput of this many final months is used to extrapolate a backlog. Whole months contain whole budget
+     * periods.
+     */
     private static final int LAST_MONTHS = 6;
     /** How long a protecting copy stays after its version has moved to another target. */
     private static final Duration REPLACED_COPY = Duration.ofDays(30);
@@ -47,7 +50,7 @@ final class Transfers {
     private final Consumer<Cohort> wake;
     private final Instant lately;
     private final Map<Route, TransferQueue> queues = new HashMap<>();
-    /** Of the run at hand. */
+    /** The transfers that the current run has planned. */
     private final Map<Slot, Map<Batch, List<Cohort>>> planned = new LinkedHashMap<>();
     private final Map<Slot, Instant> arrivals = new HashMap<>();
     /** A pair that is in use gets health checks besides those of its targets. */
@@ -69,7 +72,7 @@ final class Transfers {
     /** Versions that may share packs. */
     private record Batch(Optional<Rule> rule, String bucket, String from, Instant planned) {}
 
-    /** @param wake has the next run look at a cohort */
+    /** @param wake schedules a cohort for evaluation in the next run */
     Transfers(Policy policy, Conditions conditions, Ticks ticks, Agenda agenda, TrafficLog log, Packs packs,
             Backups backups,
             Replay.Observer observer, Consumer<Cohort> wake) {
@@ -211,7 +214,7 @@ final class Transfers {
     /** Settles what a moving cohort has in a target, and returns what remains to do at its release. */
     private Runnable depart(Cohort cohort, Route route) {
         if (route.way == Way.BACK && policy.protect().target().equals(Optional.of(cohort.place))) {
-            // The remote bytes stay as the protecting copy, and whichever line paid for them goes on paying.
+            // The remote data stays as the protection copy, and is still billed to the same line item.
             cohort.stay.filter(_ -> cohort.copy.isPresent()).ifPresent(stay -> stay.ends(cohort, agenda.now()));
             cohort.copy = cohort.copy.or(() -> cohort.stay);
             return () -> {};
@@ -255,7 +258,7 @@ final class Transfers {
         cohort.backlog = false;
     }
 
-    /** @param committed each with what gives up its former bytes */
+    /** @param committed the cohorts, each with the action that frees its previous location */
     private void release(Route route, Batch batch, Instant at, Map<Cohort, Runnable> committed) {
         if (route.way == Way.COPY) {
             backups.recoveryPoint(batch.bucket, route.target.name());
@@ -285,7 +288,7 @@ final class Transfers {
                 : 0;
     }
 
-    /** What precedes a release: a backup with the commits, and a look at each pack. */
+    /** Simulates the steps before a release: a backup that contains the commits, and a check of each pack. */
     private void verify(String bucket, String target, Instant committed, Collection<Cohort> cohorts) {
         backups.cover(bucket, target, committed);
         log.add(target, Purpose.AUDITS, agenda.now(), Traffic.reading(cohorts.stream()
@@ -299,7 +302,7 @@ final class Transfers {
                 .max(List.of(conditions.delay(Conditions.Upkeep::undelete), policy.protect().keepLocal()));
         policy.protect().target().filter(_ -> policy.protect().history().compareTo(local) > 0)
                 .ifPresent(target -> aside.computeIfAbsent(new Aside(cohort.traits.bucket(), agenda.now()), batch -> {
-                    // After the round's own backup.
+                    // The extra delay puts this after the protection round's own backup.
                     agenda.after(local.plus(Backups.ROUND.multipliedBy(2)), () -> releaseHistory(batch, target));
                     return new ArrayList<>();
                 }).add(cohort));
@@ -321,7 +324,7 @@ final class Transfers {
         wake.accept(cohort);
     }
 
-    /** Takes from a cohort what it has in a target, and returns the action that gives that up. */
+    /** Detaches a cohort from its remote data, and returns the action that frees that data. */
     Runnable leave(Cohort cohort) {
         Optional<Packs.Share> share = cohort.share;
         List<Replay.Stay> stays = Stream.concat(cohort.stay.stream(), cohort.copy.stream()).toList();

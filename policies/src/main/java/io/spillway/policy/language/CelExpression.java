@@ -34,13 +34,13 @@ final class CelExpression implements Condition {
         return test(facts, null);
     }
 
-    /** As {@link #test(Facts)}; with no instant, the facts that grow with time are missing too. */
+    /** Evaluates like {@link #test(Facts)}; without an instant, time-dependent facts are missing too. */
     Truth test(Facts facts, @Nullable Instant now) {
         try {
             Object value = program.eval(name -> valueOf(name, facts, now));
             return value instanceof Boolean truth ? Truth.of(truth) : Truth.UNKNOWN;
         } catch (CelEvaluationException _) {
-            // A missing fact, or a part that fails for these facts: either way nobody knows whether it matches.
+            // A fact is missing, or the expression fails for these facts. Either way the result is unknown.
             return Truth.UNKNOWN;
         }
     }

@@ -30,7 +30,7 @@ public final class ConditionLanguage {
 
     private final CelEnvironment environment = new CelEnvironment();
 
-    /** All names that a condition may use, for those who write one. */
+    /** Returns all fact and function names that a condition may use. */
     public static SortedSet<String> words() {
         SortedSet<String> words = new TreeSet<>(Vocabulary.offered());
         words.addAll(Vocabulary.FUNCTIONS);
@@ -42,7 +42,7 @@ public final class ConditionLanguage {
         return compile(text, TargetPrices.NONE);
     }
 
-    /** The same where prices are known. */
+    /** Compiles a condition with target prices, in UTC. */
     public Compiled compile(String text, TargetPrices prices) {
         return compile(text, prices, ZoneOffset.UTC);
     }
@@ -116,7 +116,7 @@ public final class ConditionLanguage {
         return "use values of the same type on both sides; numbers are integers, text goes in quotes";
     }
 
-    /** The parser goes on to list everything that it would have taken. */
+    /** Shortens a parser message, which otherwise lists every token that was expected. */
     static String shortened(String message) {
         if (message.contains("recursion limit")) {
             return "it is nested too deeply, or chains too many operations";
@@ -140,7 +140,7 @@ public final class ConditionLanguage {
         return Math.min(offset + Math.max(column, 0), characters.length);
     }
 
-    /** What became of a condition's text. */
+    /** The result of compiling a condition. */
     public sealed interface Compiled {
         record Ready(Predicate predicate) implements Compiled {}
 

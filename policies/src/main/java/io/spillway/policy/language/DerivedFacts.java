@@ -23,7 +23,7 @@ import io.spillway.policy.predicate.Relation;
 record DerivedFacts(Translation translation, ZoneId zone) {
     private static final Set<String> FUNCTIONS = Set.of(Vocabulary.READS, Vocabulary.YEARS, Vocabulary.MONTHS,
             Vocabulary.END_OF_YEAR);
-    /** Far beyond any rule, and far from overflow. */
+    /** This limit exceeds any real rule, and prevents overflow. */
     private static final int MOST_YEARS = 1000;
 
     static boolean isFunction(CelExpr expression) {
@@ -44,7 +44,7 @@ record DerivedFacts(Translation translation, ZoneId zone) {
                 : ExpressionPositions.children(expression).flatMap(DerivedFacts::namesIn);
     }
 
-    /** Reports a use of them that is no {@link #comparison}. */
+    /** Reports a derived fact that is used outside a {@link #comparison}. */
     Predicate refuse(CelExpr expression) {
         String name = namesIn(expression).findFirst().orElseThrow();
         if (name.equals(Vocabulary.READS)) {
@@ -64,7 +64,10 @@ record DerivedFacts(Translation translation, ZoneId zone) {
         return Predicate.never();
     }
 
-    /** Empty unless the left side is a fact, and the right side is what that can be compared with. */
+    /**
+     * Translates a comparison, or returns empty unless the left side is a fact and the right side is comparable with
+     * it.
+     */
     Optional<Predicate> comparison(CelExpr left, Relation relation, CelExpr right) {
         String name = name(left);
         if (name.equals(Vocabulary.NOW)) {

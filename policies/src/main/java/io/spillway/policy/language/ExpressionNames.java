@@ -97,12 +97,12 @@ final class ExpressionNames {
     private boolean checkFunction(CelExpr call) {
         String function = call.call().function();
         if (function.equals(Vocabulary.TAG)) {
-            // A call with one key has become a look into object.tags.
+            // The macro has already rewritten every valid call as a lookup in object.tags.
             report(positions.function(call), "\"tag\" takes the key of one tag", "write tag(\"project\")");
             return false;
         }
         if (function.equals(Vocabulary.FOLDER)) {
-            // A call with a valid depth has become a name.
+            // The macro has already rewritten every valid call as an identifier.
             report(positions.function(call), "\"folder\" takes one depth, written as a number", FOLDERS);
             return false;
         }

@@ -14,7 +14,7 @@ record ExpressionPositions(Map<Long, Integer> offsets) {
                 Integer::compare).orElse(0);
     }
 
-    /** Where the name of the function that is called stands: cel-java places a call at its opening parenthesis. */
+    /** Returns the offset of the called function's name; cel-java positions a call at its opening parenthesis. */
     int function(CelExpr call) {
         return Math.max(0, offsets.getOrDefault(call.id(), 0) - call.call().function().length());
     }
@@ -24,7 +24,7 @@ record ExpressionPositions(Map<Long, Integer> offsets) {
                 offset -> Math.max(0, offset - writtenBefore(expression)));
     }
 
-    /** How much of an expression stands before the place that cel-java gives it. */
+    /** Returns how many characters of an expression precede the position that cel-java gives it. */
     private static int writtenBefore(CelExpr expression) {
         return switch (expression.getKind()) {
             // The checker joins a dotted name to one identifier, which it places at the last dot.

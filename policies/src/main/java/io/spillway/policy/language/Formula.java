@@ -16,7 +16,7 @@ import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelRuntimeFactory;
 
-/** A whole number that is worked out from named values, written in CEL. Making one loads cel-java. */
+/** An integer CEL expression over named values. Creating one loads cel-java. */
 public final class Formula {
     private static final int MAX_LENGTH = 1024;
     private static final CelOptions OPTIONS = CelOptions.current().maxExpressionCodePointSize(MAX_LENGTH)
@@ -42,7 +42,7 @@ public final class Formula {
             return new Formula(CelRuntimeFactory.plannerRuntimeBuilder().setOptions(OPTIONS).build()
                     .createProgram(compiler.build().compile(text).getAst()));
         } catch (CelValidationException | CelEvaluationException e) {
-            throw new IllegalArgumentException("\"" + text + "\" is no formula for a whole number ("
+            throw new IllegalArgumentException("\"" + text + "\" is not an integer formula ("
                     + reason(e) + "); it may name " + examples.keySet().stream().sorted()
                             .collect(Collectors.joining(", ")),
                     e);

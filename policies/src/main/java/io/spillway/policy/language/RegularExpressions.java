@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RegularExpressions {
     static final int MAX_LENGTH = 1_000;
-    /** Steps of a program: each may be looked at for every character of a key. */
+    /** The maximum number of program steps. Each step may run for every character of a key. */
     static final int MAX_SIZE = 1_000;
-    /** Compiling takes longer than matching; more than all rules of some policies need. */
+    /** Patterns are cached because compiling takes longer than matching. This size covers several policies. */
     private static final int KEPT = 100;
     private static final java.util.regex.Pattern REPEAT = java.util.regex.Pattern.compile(
             "\\{([0-9]+)(,([0-9]*))?}");
@@ -58,14 +58,14 @@ final class RegularExpressions {
 
     /** Reads an expression as RE2 does, as far as repeats and what they repeat are concerned. It may count too many steps, never too few. */
     static final class Estimate {
-        /** Far beyond any bound, and far from overflow when it is repeated. */
+        /** Counts saturate at this value, which exceeds every limit but cannot overflow when it is repeated. */
         private static final long ENOUGH = 1L << 32;
 
         private final String expression;
         private final Deque<Long> outer = new ArrayDeque<>();
         /** Steps of the group that is open now. */
         private long group;
-        /** Steps of what a repeat would apply to. */
+        /** The steps of the last element, to which a repeat would apply. */
         private long last;
 
         Estimate(String expression) {
@@ -93,7 +93,7 @@ final class RegularExpressions {
                 case '(' -> {
                     Matcher flags = FLAGS.matcher(expression).region(at, expression.length());
                     if (flags.lookingAt()) {
-                        // RE2 applies a repeat behind it to what stands before it.
+                        // RE2 applies a repeat after a flag group to the element before that group.
                         return flags.end();
                     }
                     outer.push(group);
@@ -101,7 +101,7 @@ final class RegularExpressions {
                     last = 0;
                 }
                 case ')' -> {
-                    // Its two ends, and one step if nothing stands before its end.
+                    // A group adds one step for each parenthesis, and one in case it ends empty.
                     long inner = group + 3;
                     group = outer.isEmpty() ? 0 : outer.pop();
                     add(inner);
@@ -115,7 +115,7 @@ final class RegularExpressions {
                     }
                     add(1);
                 }
-                // One to choose, and one for a side on which nothing stands.
+                // An alternation adds one step for the choice, and one in case a side is empty.
                 case '|' -> add(2);
                 default -> add(1);
             }

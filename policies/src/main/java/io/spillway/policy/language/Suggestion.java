@@ -27,7 +27,9 @@ public final class Suggestion {
                                 .thenComparing(Comparator.naturalOrder()));
     }
 
-    /** That both begin with {@code object.} does not make two names alike. */
+    /**
+     * Returns the maximum edit distance for a suggestion. A shared {@code object.} prefix does not count as similarity.
+     */
     private static int allowance(String name, String unknown) {
         int qualifier = name.startsWith("object.") && unknown.startsWith("object.") ? "object.".length() : 0;
         int length = name.length() - qualifier;

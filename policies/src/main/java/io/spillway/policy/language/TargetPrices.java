@@ -1,17 +1,17 @@
 package io.spillway.policy.language;
 
-/** Answers {@code worthwhile(target, months)} when a condition is compiled: it comes down to the size of an object. */
+/** Reduces {@code worthwhile(target, months)} to an object size threshold when a condition is compiled. */
 @FunctionalInterface
 public interface TargetPrices {
-    /** For checks where nobody knows a price. */
+    /** Used when no prices are known. */
     TargetPrices NONE = (target, _) -> new Answer.Unknown("no prices are known here for target \"" + target + "\"",
             "check the policy with the appliance that has the target");
 
     Answer worthwhile(String target, long months);
 
-    /** Which objects a move pays for. */
+    /** The object sizes for which a move pays back. */
     sealed interface Answer {
-        /** Those of at least so many bytes. */
+        /** A move pays back for objects of at least {@code size} bytes. */
         record From(long size) implements Answer {}
 
         record Never() implements Answer {}

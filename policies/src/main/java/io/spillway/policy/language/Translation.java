@@ -78,7 +78,10 @@ final class Translation {
         return new Compiled.Refused(translation.faults);
     }
 
-    /** A comparison of the pool's room is no part of the predicate: it is true or false for all objects of a run. */
+    /**
+     * Separates a comparison of pool capacity from the predicate, because it has the same value for all objects of a
+     * run.
+     */
     private Compiled whole(CelExpr root) {
         List<Pressure.Mark> marks = new ArrayList<>();
         Predicate objects = Predicate.and(conjuncts(root).filter(part -> {
@@ -116,7 +119,10 @@ final class Translation {
                 pool -> fold(constant).map(value -> new Pressure.Mark(pool, relation, ((Number) value).doubleValue())));
     }
 
-    /** At run time a bad one would only make its rule unknown; and one from an object's key would be its owner's to choose. */
+    /**
+     * Requires valid, constant patterns. An invalid one would only make its rule unknown at run time, and one taken
+     * from an object would be chosen by a client.
+     */
     private void checkRegularExpressions(CelExpr expression) {
         ExpressionPositions.children(expression).forEach(this::checkRegularExpressions);
         if (expression.getKind() != Kind.CALL || !expression.call().function().equals("matches")) {
@@ -273,7 +279,7 @@ final class Translation {
         };
     }
 
-    /** What only cel-java can run. */
+    /** Wraps a part that only cel-java can evaluate, or reports why it is not allowed. */
     private Predicate rest(CelExpr expression) {
         if (DerivedFacts.occurIn(expression)) {
             return derived.refuse(expression);
@@ -330,7 +336,10 @@ final class Translation {
         }
     }
 
-    /** By code where there is one: the JVM drops the messages of its own exceptions once they have become frequent. */
+    /**
+     * Describes the failure by its error code if possible, because the JVM omits the messages of frequently thrown
+     * exceptions.
+     */
     private static String reason(CelEvaluationException e) {
         return switch (e.getErrorCode()) {
             case DIVIDE_BY_ZERO -> "it divides by zero";

@@ -17,8 +17,8 @@ import io.spillway.policy.lifecycle.Lifecycle.LifecycleRule;
 import io.spillway.policy.lifecycle.Lifecycle.When;
 
 /**
- * What a lifecycle configuration will delete, and when. Each answer to a client tells it, so a key meets only the rules that may be
- * about it, and never all thousand: they are kept by their prefixes, and then by a tag.
+ * Computes when lifecycle rules expire an object or abort an upload. Responses to clients include this, so the up to
+ * 1,000 rules are indexed by prefix and then by tag.
  */
 public final class Deadlines {
     private final TimedRules expirations = new TimedRules();
@@ -58,7 +58,7 @@ public final class Deadlines {
     }
 
     private static final class TimedRules {
-        /** By prefix, then by one of the tags that they ask for; by none if they ask for none. */
+        /** The rules by prefix, and then by one of their required tags, if they have any. */
         private final NavigableMap<String, Map<Optional<Map.Entry<String, String>>, List<TimedRule>>> rules = new TreeMap<>();
         private int count;
 
@@ -68,17 +68,18 @@ public final class Deadlines {
                     .add(new TimedRule(count++, rule.id(), rule.filter(), when));
         }
 
-        /** Of rules that come at the same midnight, the configuration's first. */
+        /** Returns the earliest deadline. On a tie, the first rule of the configuration wins. */
         Optional<Deadline> first(String key, long size, Map<String, String> tags, Instant from) {
             return near(key, tags).stream().filter(rule -> rule.filter.matches(key, size, tags))
                     .sorted(Comparator.comparingInt(TimedRule::number)).map(rule -> rule.after(from))
                     .min(Comparator.comparing(Deadline::at));
         }
 
-        /** Those whose prefix the key has, and whose tag the object has. */
+        /** Returns the rules whose prefix and indexed tag match the object. */
         private List<TimedRule> near(String key, Map<String, String> tags) {
             List<TimedRule> found = new ArrayList<>();
-            // In the order of text, the last prefix up to a key either begins it, or shows how long the next one is at most.
+            // The greatest prefix that sorts at or before the key either matches it, or bounds the length of the next
+            // candidate.
             int longest = key.length();
             while (longest >= 0) {
                 var last = rules.floorEntry(key.substring(0, longest));

@@ -11,12 +11,12 @@ import javax.xml.stream.XMLStreamReader;
 
 import io.spillway.policy.lifecycle.LifecycleException.Kind;
 
-/** One element of a small document, with what stands in it. Names are taken without their namespaces. */
+/** Holds one element of a small document, with its text and children. Names omit their XML namespaces. */
 record Element(String name, String text, List<Element> children) {
     /** No lifecycle configuration nests deeper than six. */
     private static final int MAX_DEPTH = 8;
 
-    /** S3's words before the reason. */
+    /** The prefix of S3's MalformedXML message. */
     static final String MALFORMED = "The XML you provided was not well-formed or did not validate against our published schema: ";
 
     Element {
@@ -25,7 +25,7 @@ record Element(String name, String text, List<Element> children) {
 
     static Element root(String document) throws LifecycleException {
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
-        // A document type could name files of this machine.
+        // A DTD could refer to local files.
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
         factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
         factory.setProperty(XMLInputFactory.IS_COALESCING, true);
@@ -60,7 +60,7 @@ record Element(String name, String text, List<Element> children) {
                         .getText());
                 case XMLStreamReader.ENTITY_REFERENCE -> throw malformed("an entity is not accepted");
                 default -> {
-                    // Comments and instructions say nothing.
+                    // Comments and processing instructions are ignored.
                 }
             }
         }

@@ -86,7 +86,7 @@ record ExportedLifecycle(Lifecycle lifecycle, SmallObjects small, List<String> l
                 .flatMap(List::stream).toList());
     }
 
-    /** All that narrows a rule, wherever it stands; an empty prefix or tag narrows nothing. */
+    /** Gathers all of a rule's conditions into one Filter, dropping empty prefixes and tags. */
     private static Element filter(Element rule) throws LifecycleException {
         for (Element filter : rule.all("Filter")) {
             if (!filter.text().isBlank() || filter.all("And").stream().anyMatch(and -> !and.text().isBlank())) {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_LifecycleRule.html">LifecycleRule</a>
  */
 public record Lifecycle(List<LifecycleRule> rules) {
-    /** To which rules may move objects, the cheapest last. */
+    /** The storage classes that transitions may name, cheapest last. */
     public static final List<String> STORAGE_CLASSES = List.of("STANDARD_IA", "INTELLIGENT_TIERING", "ONEZONE_IA",
             "GLACIER_IR", "GLACIER", "DEEP_ARCHIVE");
 
@@ -27,7 +27,7 @@ public record Lifecycle(List<LifecycleRule> rules) {
                 rule.formerTransitions().stream().map(FormerTransition::storageClass))).distinct().toList();
     }
 
-    /** The same without moves to these storage classes. */
+    /** Returns this configuration without transitions to these storage classes. */
     public Lifecycle without(Collection<String> storageClasses) {
         return storageClasses.isEmpty()
                 ? this
@@ -41,7 +41,7 @@ public record Lifecycle(List<LifecycleRule> rules) {
                         rule.abortAfter())).toList());
     }
 
-    /** How many of its dates have come by then: each makes a rule begin. */
+    /** Counts the date-based actions that have started by {@code now}. */
     public long datesUntil(Instant now) {
         return rules.stream().flatMap(rule -> Stream.concat(rule.expiration().stream()
                 .filter(Expiration.Objects.class::isInstance)
@@ -51,9 +51,9 @@ public record Lifecycle(List<LifecycleRule> rules) {
     }
 
     /**
-     * One rule. What it does to former versions is what S3 calls noncurrent.
+     * One lifecycle rule.
      *
-     * @param abortAfter days after which an upload in parts that is not complete is aborted
+     * @param abortAfter the days after which an incomplete multipart upload is aborted
      */
     public record LifecycleRule(String id, boolean enabled, Filter filter, Optional<Expiration> expiration,
             List<Transition> transitions, Optional<FormerExpiration> formerExpiration,
@@ -65,11 +65,11 @@ public record Lifecycle(List<LifecycleRule> rules) {
     }
 
     /**
-     * Which objects a rule concerns: those that fulfil every part that is there.
+     * Selects the objects that meet all conditions present.
      *
-     * @param form how the document wrote it, since it is answered in the same way
-     * @param larger than so many bytes
-     * @param smaller than so many bytes
+     * @param form the syntax that the document used, which responses repeat
+     * @param larger the exclusive minimum size, in bytes
+     * @param smaller the exclusive maximum size, in bytes
      */
     public record Filter(Form form, Optional<String> prefix, Map<String, String> tags, Optional<Long> larger,
             Optional<Long> smaller) {
@@ -82,7 +82,6 @@ public record Lifecycle(List<LifecycleRule> rules) {
             FILTER, PREFIX
         }
 
-        /** How many parts it has. */
         public int parts() {
             return (int) Stream.of(prefix, larger, smaller).filter(Optional::isPresent).count() + tags.size();
         }
@@ -99,10 +98,10 @@ public record Lifecycle(List<LifecycleRule> rules) {
 
     /** When something is done to a current version. */
     public sealed interface When {
-        /** So many days after it was written, at the next midnight UTC. */
+        /** Acts at the first midnight UTC once the object is this many days old. */
         record Days(int days) implements When {}
 
-        /** From that midnight UTC on, to all that are there and all that come. */
+        /** Acts on all existing and new objects from this midnight UTC on. */
         record Date(Instant midnight) implements When {}
     }
 
@@ -117,19 +116,19 @@ public record Lifecycle(List<LifecycleRule> rules) {
     public record Transition(When when, String storageClass) {}
 
     /**
-     * @param days since another version took its place
-     * @param newer how many newer former versions always stay
+     * @param days the days since the version became noncurrent
+     * @param newer the number of newer noncurrent versions to keep
      */
     public record FormerExpiration(int days, int newer) {}
 
-    /** As {@link FormerExpiration}. */
+    /** A transition of noncurrent versions; {@code days} and {@code newer} are as in {@link FormerExpiration}. */
     public record FormerTransition(int days, int newer, String storageClass) {}
 
     /** What S3 does with objects under 128 KiB where a rule moves objects and names no size. */
     public enum SmallObjects {
-        /** They stay where they are. */
+        /** Small objects are never transitioned. */
         STAY("all_storage_classes_128K"),
-        /** They stay, unless the rule moves them to {@code GLACIER} or {@code DEEP_ARCHIVE}. */
+        /** Small objects are transitioned only to {@code GLACIER} or {@code DEEP_ARCHIVE}. */
         STAY_OUT_OF_WARM_CLASSES("varies_by_storage_class");
 
         private final String header;

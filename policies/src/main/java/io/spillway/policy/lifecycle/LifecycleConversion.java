@@ -28,13 +28,12 @@ import io.spillway.policy.lifecycle.Lifecycle.When;
 public final class LifecycleConversion {
     /** S3 leaves smaller objects where they are, unless a rule names a size or the bucket says otherwise. */
     private static final String SMALLEST = "object.size >= 128*KiB";
-    /** As many rules as a policy may have. */
     private static final int MOST_RULES = 200;
 
     /**
-     * What became of a configuration.
+     * The generated policy text.
      *
-     * @param leftOut what the policy does not do, and why
+     * @param leftOut what the policy omits, and why
      */
     public record Converted(String text, List<String> leftOut) {
         public Converted {
@@ -51,7 +50,11 @@ public final class LifecycleConversion {
         }
     }
 
-    /** @param days after which it happens, so that the latest step can stand first */
+    /**
+     * Holds one converted rule.
+     *
+     * @param days the age at which it applies, used to put the latest step first
+     */
     private record Written(int days, String name, String when, String then) {}
 
     private final UnaryOperator<String> targets;
@@ -82,7 +85,7 @@ public final class LifecycleConversion {
         try {
             read = ExportedLifecycle.read(document);
         } catch (LifecycleException e) {
-            throw new NoLifecycleException("the text is no lifecycle configuration: "
+            throw new NoLifecycleException("the text is not a lifecycle configuration: "
                     + String.valueOf(e.getMessage()).replace(Element.MALFORMED, ""));
         }
         LifecycleConversion written = new LifecycleConversion(targets, read.small());
@@ -150,7 +153,7 @@ public final class LifecycleConversion {
         rules.add(new Written(days, name, String.join(" && ", when), then));
     }
 
-    /** The current version is the first, so the newest former one is the second. */
+    /** The current version has position 1, so the newest noncurrent one has position 2. */
     private static String former(int days, int newer) {
         return "object.noncurrentAge >= days(" + days + ")"
                 + (newer == 0 ? "" : " && object.versions >= " + (newer + 2));

@@ -1,10 +1,10 @@
 package io.spillway.policy.lifecycle;
 
-/** A document is no lifecycle configuration that S3 would take. The message begins as S3's own does, and names the rule. */
+/** A lifecycle configuration is invalid. The message starts with S3's own text, and names the rule. */
 public final class LifecycleException extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** S3's error codes for it. */
+    /** The S3 error code to return. */
     public enum Kind {
         MALFORMED_XML, INVALID_ARGUMENT, INVALID_REQUEST
     }

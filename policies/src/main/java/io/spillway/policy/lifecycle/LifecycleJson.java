@@ -78,7 +78,7 @@ public final class LifecycleJson {
         }
     }
 
-    /** One element for an object or a scalar, one for each entry of an array, none for null. */
+    /** Returns one element for a JSON object or scalar, one per entry for an array, and none for null. */
     private static List<Element> read(JsonParser json, String name, int depth) throws IOException, LifecycleException {
         if (depth > MAX_DEPTH) {
             throw Element.malformed("it is nested deeper than " + MAX_DEPTH);

@@ -36,11 +36,11 @@ import io.spillway.policy.predicate.Relation;
 import io.spillway.policy.scope.Scope;
 
 /**
- * The policy that does what a lifecycle configuration says. It is to be asked at midnights UTC only, see {@link #midnight}: S3 does
- * things at the first midnight after their time, so whatever has come of age at one midnight is due then.
+ * Translates a lifecycle configuration into a policy. Evaluate it only at {@link #midnight} UTC, because S3 acts at the
+ * first midnight after a rule's time.
  *
- * <p>The bucket's own policy comes first. Its holds keep objects from all that the configuration would do. Where one of its rules
- * says where an object's bytes belong, the configuration moves them nowhere else, or they would travel back and forth.
+ * <p>The bucket's own policy takes precedence. Its holds block every lifecycle action, and its placement rules block
+ * transitions, so that objects do not move back and forth.
  */
 public final class LifecyclePolicy {
     private static final Predicate SMALLEST = new Predicate.SizeIs(Relation.GREATER_OR_EQUAL, 128 << 10);
@@ -98,7 +98,7 @@ public final class LifecyclePolicy {
                         beside.map(Policy::brake).orElse(Policy.BRAKE), rules));
     }
 
-    /** What a rule of the bucket's own policy keeps the configuration from. */
+    /** Converts a rule of the bucket's own policy into one that blocks conflicting lifecycle actions. */
     private Optional<Rule> besides(Policy policy, Rule rule) {
         Optional<Action> then = switch (rule.then()) {
             case Action.Hold hold -> Optional.of(hold);
@@ -143,7 +143,10 @@ public final class LifecyclePolicy {
         }
     }
 
-    /** Where several classes are due, S3 chooses the cheapest, which stands last among them; else the latest step counts. */
+    /**
+     * Adds a transition. If several classes are due, S3 chooses the cheapest, which is listed last; otherwise the
+     * latest step wins.
+     */
     private void move(LifecycleRule rule, String what, String storageClass, int days, Predicate due) {
         Predicate when = rule.filter().hasSize() || small.mayGo(storageClass)
                 ? due
@@ -156,7 +159,10 @@ public final class LifecyclePolicy {
         }
     }
 
-    /** Clients choose the ids. A rule's name stands in tables and logs, where a line break would begin another row. */
+    /**
+     * Returns a unique rule name without control characters. Clients choose the IDs, and a line break would start
+     * another row in tables and logs.
+     */
     private String unique(String wanted) {
         String name = wanted.replaceAll("[\\p{Cntrl}\\u0085\\u2028\\u2029]", "?");
         String unique = name;
@@ -173,7 +179,7 @@ public final class LifecyclePolicy {
         };
     }
 
-    /** The first place is the current version's, the second that of the newest former one. */
+    /** The current version has position 1, so the newest noncurrent one has position 2. */
     private static Predicate former(int days, int newer) {
         return Predicate.and(List.of(elapsed(ElapsedFact.NONCURRENT_AGE, days),
                 newer == 0

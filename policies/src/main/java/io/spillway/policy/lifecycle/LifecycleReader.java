@@ -40,7 +40,7 @@ public final class LifecycleReader {
     private static final int LONGEST_PREFIX = 1024;
     private static final int LONGEST_TAG_KEY = 128;
     private static final int LONGEST_TAG_VALUE = 256;
-    /** 50 TB, as S3 writes it in its answers. */
+    /** The upper bound that S3 states in its error responses. */
     private static final long LARGEST = 1_099_511_627_776_000L;
     private static final Set<String> PARTS = Set.of("ObjectSizeGreaterThan", "ObjectSizeLessThan", "Prefix");
     private static final String NEWER = "NewerNoncurrentVersions";
@@ -60,18 +60,18 @@ public final class LifecycleReader {
         return new LifecycleReader(names, false).read(Element.root(document));
     }
 
-    /** As {@link #read(String, Supplier)}, where a transition may also name a class that S3 does not have. */
+    /** Reads like {@link #read(String, Supplier)}, but lets a transition name a class that S3 does not have. */
     public static Lifecycle withAnyClass(String document, Supplier<String> names) throws LifecycleException {
         return withAnyClass(Element.root(document), names);
     }
 
-    /** For rules of another system, which may name its own tiers where S3 has storage classes. */
+    /** Reads the rules of another system, which may name its own tiers in place of S3's storage classes. */
     static Lifecycle withAnyClass(Element root, Supplier<String> names) throws LifecycleException {
         return new LifecycleReader(names, true).read(root);
     }
 
     private Lifecycle read(Element root) throws LifecycleException {
-        // Some of Amazon's own examples write the root so.
+        // Some of Amazon's own examples use a different letter case for the root element.
         if (!root.name().equalsIgnoreCase("LifecycleConfiguration")) {
             throw Element.malformed("the root element must be LifecycleConfiguration");
         }
@@ -307,7 +307,7 @@ public final class LifecycleReader {
         return transitions;
     }
 
-    /** Amazon documents up to 100, and S3 takes more. */
+    /** Amazon documents a maximum of 100 newer versions, but S3 accepts more. */
     private static int newer(Element rule, Element action, String id) throws LifecycleException {
         if (action.child(NEWER).isEmpty()) {
             return 0;
@@ -344,7 +344,7 @@ public final class LifecycleReader {
         }
     }
 
-    /** Objects go after they have moved, and all of a rule counts either days or dates. */
+    /** Requires expiration to come after transitions, and a rule to use either days or dates. */
     private static void requireOrder(LifecycleRule rule) throws LifecycleException {
         Optional<When> expires = rule.expiration().filter(Expiration.Objects.class::isInstance)
                 .map(expiration -> ((Expiration.Objects) expiration).when());

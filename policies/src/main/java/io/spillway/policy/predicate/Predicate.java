@@ -31,7 +31,7 @@ public sealed interface Predicate {
 
     <R> R accept(PredicateVisitor<R> visitor);
 
-    /** The same predicate for objects of one container: what compares account and container with constants is decided. */
+    /** Specialises the predicate for one container, by evaluating its comparisons of account and container names. */
     default Predicate inContainer(String account, String container) {
         return switch (this) {
             case And(List<Predicate> parts) -> and(parts.stream().map(part -> part.inContainer(account, container))
@@ -53,7 +53,7 @@ public sealed interface Predicate {
         };
     }
 
-    /** Its leaves, in order; constants are none. */
+    /** Returns the leaves in order, excluding constants. */
     default Stream<Leaf> leaves() {
         return switch (this) {
             case And(List<Predicate> parts) -> parts.stream().flatMap(Predicate::leaves);
@@ -64,7 +64,7 @@ public sealed interface Predicate {
         };
     }
 
-    /** Whether it asks for the place among the versions of a key, which all current ones have in common. */
+    /** Whether the predicate depends on a version's position among the versions of its key. */
     default boolean asksForPlace() {
         return leaves().anyMatch(leaf -> switch (leaf) {
             case PlaceIs _ -> true;
@@ -123,7 +123,7 @@ public sealed interface Predicate {
                 leaf -> leaf instanceof NowIs || leaf instanceof FolderSizeIs || leaf instanceof ReadsAtLeast);
     }
 
-    /** Its comparisons of the object's own times with a fixed duration. */
+    /** Returns the predicate's comparisons of the object's own times with a fixed duration. */
     default Stream<ElapsedIs> timed() {
         return leaves().filter(ElapsedIs.class::isInstance).map(ElapsedIs.class::cast);
     }
@@ -353,7 +353,7 @@ public sealed interface Predicate {
         /** The part as a policy would write it. Two conditions of equal text are equal. */
         String text();
 
-        /** Those of NFC and NFD, in this order, that all its string constants are in. */
+        /** Returns the Unicode forms (NFC, then NFD) in which all string constants are normalized. */
         default List<Normalizer.Form> unicodeForms() {
             return List.of(Normalizer.Form.NFC, Normalizer.Form.NFD);
         }
@@ -373,7 +373,7 @@ public sealed interface Predicate {
         }
     }
 
-    /** One answer for each kind of node; a new kind breaks every visitor at compile time, which is meant. */
+    /** Has one method per node type, so that adding a type deliberately breaks every visitor at compile time. */
     interface PredicateVisitor<R> {
         R constant(Predicate.Constant node);
 

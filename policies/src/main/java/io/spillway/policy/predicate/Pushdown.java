@@ -55,7 +55,7 @@ public record Pushdown(Predicate candidates, boolean exact) {
         @Override
         public Pushdown elapsed(Predicate.ElapsedIs node) {
             if (node.fact() == ElapsedFact.NONCURRENT_AGE) {
-                // Unknown of every current version, so neither this nor its negation ever matches one.
+                // The noncurrent age of a current version is unknown, so neither this nor its negation matches.
                 return new Pushdown(Predicate.never(), true);
             }
 

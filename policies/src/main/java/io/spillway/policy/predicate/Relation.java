@@ -1,6 +1,6 @@
 package io.spillway.policy.predicate;
 
-/** How a fact is compared with a constant: the fact stands on the left. */
+/** Compares a fact, on the left, with a constant. */
 public enum Relation {
     LESS("<"), LESS_OR_EQUAL("<="), EQUAL("=="), NOT_EQUAL("!="), GREATER_OR_EQUAL(">="), GREATER(">");
 

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 public record UnicodeMatch(Leaf exact, Bias bias) implements Predicate.Condition {
     /** What a comparison yields where its exact and its normalized result differ. */
     public enum Bias {
-        /** It is true if either is. */
+        /** The comparison is true if the exact or the normalized one is. */
         MATCH,
-        /** It is true only if both are. */
+        /** The comparison is true only if both the exact and the normalized one are. */
         NO_MATCH,
         /** The normalized result counts. */
         NONE;

@@ -24,12 +24,12 @@ public record Money(double amount, boolean complete) {
         return new Money(amount - other.amount, complete && other.complete);
     }
 
-    /** This price for a quantity; nothing costs nothing, whatever the price. */
+    /** Multiplies this price by a quantity. A zero quantity costs zero, even at an unknown price. */
     public Money times(double quantity) {
         return quantity == 0 ? ZERO : new Money(amount * quantity, complete);
     }
 
-    /** For a sentence: whole units, and cents below one. */
+    /** Formats the amount for a sentence: in whole units, or with cents if it is below 1. */
     public String text(String currency) {
         double size = Math.abs(amount);
         String number = size == 0
@@ -41,7 +41,7 @@ public record Money(double amount, boolean complete) {
                 : size == 0 ? "an unknown sum" : "at least " + sum;
     }
 
-    /** For a table: always with cents. */
+    /** Formats the amount for a table, always with cents. */
     public String cents() {
         return complete || amount != 0
                 ? (complete ? "" : "over ") + String.format(Locale.ROOT, "%,.2f", amount + 0.0)

@@ -16,12 +16,12 @@ import io.spillway.policy.price.Tariff.Watched;
 
 /** What it costs to keep the same objects in two places: both are paid, and one of them is read. */
 public final class PairPrices {
-    /** Of a provider whose month is that of the calendar. */
+    /** The average length of a calendar month. */
     private static final Duration MONTH = Duration.ofDays(365).dividedBy(12);
 
     private final Tariff first;
     private final Tariff second;
-    /** Turns a price of the second place for a gigabyte and a month into one of the first place's units. */
+    /** The ratio of the first provider's gigabyte to the second's, which converts the second's prices. */
     private final double gigabytes;
 
     private PairPrices(Tariff first, Tariff second) {
@@ -45,12 +45,15 @@ public final class PairPrices {
         return all;
     }
 
-    /** A cheaper price for what nobody reads is left out, and what only one place asks for counts for both: it costs no more than that. */
+    /**
+     * Returns an upper bound of the pair's prices: it ignores discounts for unread data, and applies either member's
+     * minimums to both.
+     */
     @SuppressWarnings("ReferenceEquality") // the members may have equal tariffs
     private Tariff tariff() {
         Tariff read = isReadSooner(first, second) ? first : second;
         double unit = read == first ? 1 : gigabytes;
-        // Without a source, since the members tell theirs.
+        // The pair has no price source, because each member reports its own.
         Book book = new Book(first.book().provider() + " and " + second.book().provider(), first.book().currency(), "",
                 "", first.book().gigabyte(), first.book().month());
         return new Tariff(new Place(first.place() + "+" + second.place(), "", ""), book, storage(),
@@ -92,13 +95,13 @@ public final class PairPrices {
         return steps;
     }
 
-    /** Of the gigabytes just below this one. */
+    /** Returns the storage price of the tier that contains the gigabytes just below {@code upTo}. */
     private static Money price(Tariff tariff, double upTo) {
         return tariff.storage().stream().filter(step -> step.upTo() >= upTo * (1 - 1e-9)).findFirst()
                 .orElse(tariff.storage().getLast()).price();
     }
 
-    /** All that is paid besides an object's own bytes, at the price that comes to the same sum. */
+    /** Returns the combined per-object overhead of both targets, priced to give the same total. */
     private Overhead overhead() {
         Money sum = overhead(first).plus(overhead(second).times(months()));
         long bytes = first.overhead().own() + first.overhead().index() + second.overhead().own()

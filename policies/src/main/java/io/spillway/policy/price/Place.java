@@ -15,7 +15,7 @@ public record Place(String provider, String region, String storageClass) {
 
     @Override
     public String toString() {
-        // That of a pair has both in its first part.
+        // For a pair of targets, the provider field holds both members.
         return region.isEmpty() ? provider : provider + ":" + region + ":" + storageClass;
     }
 }

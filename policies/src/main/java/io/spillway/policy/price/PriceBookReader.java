@@ -69,7 +69,7 @@ final class PriceBookReader {
                 .map(Yaml.Scalar::text);
         Optional<String> date = fields.requiredText("date", "write the day of the prices, as in 2026-10-15")
                 .flatMap(this::date);
-        // Prices that a contract leaves out are for the provider's own gigabyte and month, and so are its own unless it says otherwise.
+        // A custom price book uses the provider's definitions of a gigabyte and a month, unless it gives its own.
         Optional<Book> usual = known.all().stream().map(Tariff::book)
                 .filter(book -> provider.filter(book.provider()::equalsIgnoreCase).isPresent()).findFirst();
         long gigabyte = fields.has("gigabyte")
@@ -109,7 +109,7 @@ final class PriceBookReader {
         });
     }
 
-    /** What is not written comes from the prices that are known; where there are none, it is unknown. */
+    /** Reads a tariff. An omitted price comes from the known prices, or else is unknown. */
     private Tariff tariff(Place place, Book book, Fields prices, Optional<Download> download) {
         Optional<Tariff> former = known.find(place).map(old -> isSameCurrency(old, book) ? old : old.withoutAmounts());
         Money put = price(prices, "put", former.map(Tariff::put));
@@ -273,7 +273,7 @@ final class PriceBookReader {
         return fields.requiredText(key, remedy).map(Yaml.Scalar::text).filter(text -> {
             boolean legal = NAME.matcher(text).matches();
             if (!legal) {
-                problems.add(fields.at(key), "\"" + text + "\" is no name that can be used here", remedy);
+                problems.add(fields.at(key), "\"" + text + "\" is not a valid name", remedy);
             }
             return legal;
         });

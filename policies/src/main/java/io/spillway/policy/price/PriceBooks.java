@@ -17,13 +17,13 @@ import java.util.stream.Stream;
 import io.spillway.policy.language.Suggestion;
 import io.spillway.policy.yaml.Problem;
 
-/** All prices that are known: those that come with Spillway, and over them those of somebody's own contracts. */
+/** The built-in prices, overlaid with the user's own price books. */
 public final class PriceBooks {
     private static final List<String> OURS = List.of("aws.yaml", "b2.yaml");
     /** Where a connector has its own book. */
     private static final String OF_CONNECTOR = "META-INF/spillway/prices.yaml";
 
-    /** By place in small letters, so that nobody has to know how a provider writes its names. */
+    /** The tariffs by lower-case ID, so that lookups ignore letter case. */
     private final Map<String, Tariff> tariffs;
 
     private final List<PriceNotice> notices;
@@ -33,7 +33,6 @@ public final class PriceBooks {
         this.tariffs = Map.copyOf(tariffs);
     }
 
-    /** The books that come with Spillway. */
     public static PriceBooks ours() {
         PriceBooks books = new PriceBooks(Map.of(), List.of());
         for (URL name : Stream.concat(OURS.stream().map(PriceBooks.class::getResource),
@@ -62,7 +61,7 @@ public final class PriceBooks {
         return new PriceBookReader(this).read(text);
     }
 
-    /** What became of a text. */
+    /** The result of parsing a price book. */
     public sealed interface Read {
         /**
          * The books with those of the text.
@@ -71,7 +70,7 @@ public final class PriceBooks {
          */
         record Accepted(PriceBooks books, List<Tariff> classes) implements Read {}
 
-        /** At least one problem, in the order of the text. */
+        /** The price book is invalid. It has at least one problem, and they are in text order. */
         record Rejected(List<Problem> problems) implements Read {
             public Rejected {
                 problems = List.copyOf(problems);
@@ -85,7 +84,7 @@ public final class PriceBooks {
         return new PriceBooks(all, Stream.concat(notices.stream(), doubts.stream()).toList());
     }
 
-    /** What may be a mistake in the books that were added to ours. */
+    /** Returns the likely mistakes in the user's price books. */
     public List<PriceNotice> notices() {
         return notices;
     }
@@ -94,7 +93,7 @@ public final class PriceBooks {
         return Optional.ofNullable(tariffs.get(key(place)));
     }
 
-    /** What to do when there are no prices for a place. */
+    /** Returns advice for the user when a location has no prices. */
     public String remedy(Place place) {
         List<String> known = new ArrayList<>(all().stream().map(tariff -> tariff.place().toString()).toList());
         return Suggestion.nearest(place.toString(), known).map(near -> "did you mean " + near + "? ").orElse("")

@@ -34,7 +34,7 @@ public record PriceNotice(Problem problem, Place place, Optional<Place> meant, b
     private static final Set<String> LIKE_USD = Set.of("USD", "EUR", "GBP", "CHF", "CAD", "AUD");
     private static final double USUAL_PRICE = 0.005;
 
-    /** For a storage price so high that it is probably that of a TB. */
+    /** Warns of a storage price so high that it is probably per TB. */
     static Optional<PriceNotice> ofStorage(Tariff tariff, Position at, PriceBooks known) {
         String currency = tariff.book().currency();
         return known.find(tariff.place()).filter(former -> former.book().currency().equals(currency))
@@ -52,7 +52,7 @@ public record PriceNotice(Problem problem, Place place, Optional<Place> meant, b
                 / tariff.book().gigabyte();
     }
 
-    /** For a place that had no prices before. Empty if it is like no known one. */
+    /** Warns if a new tariff ID looks like a misspelling. */
     static Optional<PriceNotice> ofNew(Place place, Position provider, Position region, Position storageClass,
             PriceBooks known) {
         List<Place> places = known.all().stream().map(Tariff::place).toList();
@@ -102,7 +102,7 @@ public record PriceNotice(Problem problem, Place place, Optional<Place> meant, b
                 || meant.filter(used::contains).isPresent() && (meant.get().equals(place) || !used.contains(place));
     }
 
-    /** As one sentence. */
+    /** Formats the notice as one sentence. */
     public String text() {
         return "in the price book, " + problem.message() + "; " + problem.remedy();
     }

@@ -4,20 +4,20 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What one storage class costs in one region. Prices of requests are for a thousand of them, all others for a gigabyte as
- * the provider counts it.
+ * The prices of one storage class in one region. Request prices are per 1,000 requests, and all others per gigabyte as
+ * the provider defines it.
  *
- * @param book where the prices come from
- * @param storage for a month, by how much is stored in the class altogether
- * @param put a whole object, or the completion of a large one
- * @param part the beginning and each part of a large object
- * @param get a read, or a question about an object
- * @param retrieval of bytes read, besides the way home
- * @param restores the ways to have an archived object made readable, beginning with the cheapest; none where reads need no such request
- * @param least size and time for which an object is paid at least
- * @param overhead bytes that an archived object is paid for besides its own
- * @param watched what a class costs that moves unread objects to cheaper storage by itself
- * @param download to the internet
+ * @param book the source of the prices
+ * @param storage the monthly price, tiered by the total stored in the class
+ * @param put uploading an object, or completing a multipart upload
+ * @param part starting a multipart upload, or uploading a part
+ * @param get a GET or HEAD request
+ * @param retrieval the fee for bytes read, excluding egress
+ * @param restores the archive restore options, cheapest first; empty if reads need no restore
+ * @param least the minimum billed size and duration
+ * @param overhead the extra bytes billed per archived object
+ * @param watched the prices of automatic tiering
+ * @param download egress to the internet
  */
 public record Tariff(Place place, Book book, List<Step> storage, Money put, Money part, Money get, Money retrieval,
         List<Restore> restores, Least least, Overhead overhead, Watched watched, Download download) {
@@ -36,20 +36,20 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
      */
     public record Book(String provider, String currency, String source, String date, long gigabyte, Duration month) {}
 
-    /** A price up to so many gigabytes, from where the step before it ends. */
+    /** A price tier, from the end of the previous tier up to {@code upTo} gigabytes. */
     public record Step(double upTo, Money price) {}
 
     /**
-     * Has an archived object made readable.
+     * An archive restore option.
      *
-     * @param hours that one object takes at most
-     * @param retrieval of its bytes
-     * @param requests a thousand of them
-     * @param copy storage of the readable copy, for a month
-     * @param rate gigabytes that a whole account gets in an hour; zero if the provider names no limit
+     * @param hours the maximum time for one object
+     * @param retrieval the price per gigabyte
+     * @param requests the price per 1,000 requests
+     * @param copy the monthly storage price of the restored copy
+     * @param rate the account's limit in gigabytes per hour; 0 if the provider states none
      */
     public record Restore(String speed, int hours, Money retrieval, Money requests, Money copy, double rate) {
-        /** As long as the engine keeps the copy for a recall or move. */
+        /** A restored copy is billed for as long as the engine keeps it for a recall or move. */
         private static final double COPY_MONTHS = 7.0 / 30;
 
         int hoursFor(double gigabytes) {
@@ -74,11 +74,11 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
     }
 
     /**
-     * Objects that the provider watches, and stores more cheaply while nobody reads them.
+     * The prices of automatic tiering, in which the provider monitors objects and stores unread ones more cheaply.
      *
-     * @param from the least size of such an object; smaller ones cost the price of the class
-     * @param fee for a thousand of them, for a month
-     * @param unread cheaper prices, by how long an object was not read; at most {@link #STAGES}
+     * @param from the minimum monitored size; smaller objects cost the class's price
+     * @param fee the monthly fee per 1,000 monitored objects
+     * @param unread at most {@link #STAGES} lower prices, by time since the last read
      */
     public record Watched(long from, Money fee, List<Unread> unread) {
         public static final int STAGES = 2;
@@ -106,11 +106,11 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
     }
 
     /**
-     * Objects in the class, as their average over a time.
+     * The average contents of a storage class over a period.
      *
-     * @param small those of the objects that are {@linkplain #smallBelow small}
-     * @param smallBytes of those
-     * @param unread bytes of the others that nobody has read for the first of the {@link Watched} times, and for the second
+     * @param small the number of {@linkplain #smallBelow small} objects
+     * @param smallBytes their total size
+     * @param unread the bytes of the other objects that have reached the first, and the second, {@link Watched} stage
      */
     public record Stock(double objects, double bytes, double small, double smallBytes, List<Double> unread) {
         public Stock {
@@ -118,7 +118,7 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
         }
     }
 
-    /** The same terms for a book in another currency: what was free stays free, and every other price is unknown. */
+    /** Returns this tariff for a book in another currency: free items stay free, and every other price is unknown. */
     Tariff withoutAmounts() {
         return new Tariff(place, book, unpriced(storage), unpriced(put), unpriced(part), unpriced(get),
                 unpriced(retrieval),
@@ -145,7 +145,7 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
         return Math.max(least.size(), watched.from());
     }
 
-    /** Disks of one's own, of which a TiB costs so much a month, and all else nothing more. */
+    /** Returns a tariff for local disks, whose only cost is a monthly price per TiB. */
     public static Tariff disks(double tebibyte, String currency) {
         return new Tariff(new Place("here", "here", "disks"), new Book("here", currency, "what a TiB costs here", "",
                 1L << 40, Duration.ZERO), List.of(new Step(Double.POSITIVE_INFINITY, Money.of(tebibyte))), Money.ZERO,
@@ -177,7 +177,7 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
         return kept.plus(index).plus(fee).times(months);
     }
 
-    /** What nobody has read for a while has a price of its own, whatever else is stored. */
+    /** Prices the bytes in the automatic tiers, to which volume discounts do not apply. */
     private Money unread(Stock stock) {
         Money sum = Money.ZERO;
         for (int stage = 0; stage < watched.unread().size(); stage++) {
@@ -188,16 +188,18 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
     }
 
     /**
-     * What it costs to read a part of what is stored, archives by the cheapest way, and to send it home.
+     * Returns the monthly cost of reads, including egress and the cheapest archive restore.
      *
-     * @param share of the objects and bytes that are read in the month
+     * @param share the fraction of objects and bytes read in the month
      */
     public Money reading(Stock stock, double share) {
         return fetching(stock.objects() * share, stock.bytes() * share)
                 .plus(egress(stock.bytes() * share, stock.bytes()));
     }
 
-    /** What it costs to send bytes to the internet in a month in which so many are stored. */
+    /**
+     * Returns the cost of sending {@code bytes} to the internet in a month in which {@code stored} bytes are stored.
+     */
     public Money egress(double bytes, double stored) {
         return stepped(download.steps(), 0,
                 Math.max(0, gigabytes(bytes) - download.free() - gigabytes(stored) * download.freeShare()));
@@ -211,17 +213,17 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
     }
 
     /**
-     * What it takes to bring objects home for good.
+     * The cost of a recall.
      *
-     * @param hours until archived ones can be read, by the provider's figures
-     * @param early at most what is still paid for those that were stored for less than the least time
+     * @param hours the provider's stated time until archived objects are readable
+     * @param early the maximum early deletion fee
      */
     public record Recall(Money cost, int hours, Money early) {}
 
     /**
-     * Brings objects home, archived ones by a restore of this speed.
+     * Estimates a recall, restoring archived objects at the given speed.
      *
-     * @param remoteObjects that hold them, each of which is restored once
+     * @param remoteObjects the number of remote objects, each of which is restored once
      */
     public Recall recalling(double objects, double remoteObjects, double bytes, String speed) {
         double gigabytes = gigabytes(bytes);
@@ -236,7 +238,7 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
                 .plus(restore.perGigabyte().times(gigabytes)), restore.hoursFor(gigabytes), early(bytes));
     }
 
-    /** At most what is still paid for bytes that leave before the least time. */
+    /** Returns the maximum fee for deleting these bytes before the minimum storage duration. */
     public Money early(double bytes) {
         return least.days() == 0
                 ? Money.ZERO
@@ -249,17 +251,17 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
     }
 
     /**
-     * Whether it costs less to move the living part of a pack into a new one now than to keep the pack until its dead bytes have to go.
-     * False if a price is unknown. To wait is taken to need no rewrite at all: what lies in one pack tends to die together.
+     * Whether compacting a pack now costs less than keeping it until its compaction deadline; false if a price is
+     * unknown. It assumes that waiting avoids the rewrite, because a pack's objects tend to be deleted together.
      *
-     * @param alive which part of it is, from 0 to 1
-     * @param age of the pack, which is paid for the least time of its class in any case
-     * @param left until its dead bytes have to go
-     * @param grace for which it stays after a rewrite
+     * @param alive the live fraction, from 0 to 1
+     * @param age the pack's age; the class's minimum duration is billed in any case
+     * @param left the time until the deadline
+     * @param grace how long the old pack stays after a rewrite
      */
     public boolean rewritePays(long bytes, double alive, Duration age, Duration left, Duration grace) {
         double owed = Math.max(0, least.days() - days(age));
-        // As among many others, past what some providers give away.
+        // The last price tier is used, so that a free allowance does not distort the result.
         Money day = storage.getLast().price().times(gigabytes((double) bytes) / 30);
         Money keep = day.times(Math.max(days(left), owed));
         // Where downloads are free in proportion to what is stored, each byte may be read once.
@@ -273,7 +275,7 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
         return (double) time.toSeconds() / Duration.ofDays(1).toSeconds();
     }
 
-    /** Whether bytes go from one to the other without passing the internet. */
+    /** Whether both tariffs have the same provider and region, so that transfers between them need no egress. */
     public boolean isBeside(Tariff other) {
         return place.provider().equals(other.place.provider()) && place.region().equals(other.place.region());
     }

@@ -10,7 +10,10 @@ import java.util.Optional;
  */
 public record Scope(String account, List<Glob> containers, boolean beside) {
     public static final String ANY_ACCOUNT = "*";
-    /** All containers of a namespace. No policy can say that; it is for one of which nobody knows what it is for. */
+    /**
+     * All containers of a namespace. A policy cannot declare this scope; it is the fallback for one whose scope is
+     * unreadable.
+     */
     public static final Scope EVERYTHING = new Scope(ANY_ACCOUNT, List.of(new Glob("*")));
 
     public Scope {

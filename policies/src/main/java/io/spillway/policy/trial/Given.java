@@ -24,9 +24,9 @@ import io.spillway.policy.yaml.Yaml;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stands under {@code given} in a case.
+ * The inputs of a policy test case, under {@code given}.
  *
- * @param pressed the capacity rules whose high mark the given pool level has crossed
+ * @param pressed the capacity rules whose high watermark the given pool level has crossed
  */
 record Given(Facts facts, Set<String> pressed) {
     private static final Set<String> KEYS = Set.of("key", "size", "created", "read", "reads", "bucket", "tags",
@@ -118,7 +118,7 @@ record Given(Facts facts, Set<String> pressed) {
                 .orElse(replaced.isPresent() ? 2L : 1L);
         if (number.filter(text -> !text.text().equals(Long.toString(place))).isPresent()
                 || given.has("versions") && place > 1 != given.has("replaced")) {
-            problems.add(given.at("versions"), "this is no place of a version", remedy);
+            problems.add(given.at("versions"), "this is not a valid position among versions", remedy);
         }
         return new Place(place, replaced.orElse(null), given.optionalText("marker", "write \"marker: true\"").filter(
                 text -> text.text().equals("true")).isPresent());
@@ -142,7 +142,7 @@ record Given(Facts facts, Set<String> pressed) {
         return pairs;
     }
 
-    /** Listings give bytes, so a plain number is one of those. */
+    /** A plain number is a size in bytes, as in listings. */
     private static @Nullable Long size(Fields given) {
         return given.optionalText("size", PolicyCases.EXAMPLE).map(Yaml.Scalar::text)
                 .filter(text -> text.matches("[0-9]{1,18}"))

@@ -32,7 +32,7 @@ import io.spillway.policy.yaml.Yaml;
 import io.spillway.policy.yaml.YamlReader;
 import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
 
-/** The cases of one policy: a file that stands beside it. */
+/** The test cases of one policy, read from a file next to it. */
 public final class PolicyCases {
     private static final String NONE = "none";
     static final String EXAMPLE = "write cases as \"- { name: old films go, given: { key: a.mov, size: 2GiB, created: 2026-01-01 },"
@@ -47,7 +47,7 @@ public final class PolicyCases {
     }
 
     /**
-     * One case. What is not expected is not compared.
+     * Describes one policy test case. Only the stated expectations are checked.
      *
      * @param line where it begins
      * @param rule that decides; {@value #NONE} if none should
@@ -58,11 +58,11 @@ public final class PolicyCases {
     private record Case(int line, String name, Facts given, Instant at, Optional<String> rule, Optional<String> action,
             Optional<Instant> due, boolean day, Set<String> pressed, Optional<String> retained) {}
 
-    /** What became of the file. */
+    /** The result of parsing a file of test cases. */
     public sealed interface Read {
         record Accepted(PolicyCases cases) implements Read {}
 
-        /** At least one problem, in the order of the text. */
+        /** The file is invalid. It has at least one problem, and they are in text order. */
         record Rejected(List<Problem> problems) implements Read {
             public Rejected {
                 problems = List.copyOf(problems);
@@ -70,7 +70,7 @@ public final class PolicyCases {
         }
     }
 
-    /** What the cases show. */
+    /** The outcomes of all cases, and their coverage of the policy. */
     public record Result(List<Outcome> outcomes, Coverage coverage) {
         public Result {
             outcomes = List.copyOf(outcomes);
@@ -82,9 +82,9 @@ public final class PolicyCases {
     }
 
     /**
-     * What became of a case.
+     * The outcome of one case.
      *
-     * @param failure what was expected and what the policy does; empty if they are the same
+     * @param failure the expected and the actual behaviour; empty if the case passed
      */
     public record Outcome(int line, String name, Optional<String> failure) {}
 
@@ -202,7 +202,7 @@ public final class PolicyCases {
         return new Result(outcomes, new Coverage(rules, undecided, all, parts));
     }
 
-    /** A case that names no bucket is one of the policy's. */
+    /** A case without a bucket counts as within the policy's scope. */
     private static boolean governs(Policy policy, Facts given) {
         return given.container() == null || policy.applies().covers(policy.applies().account(), given.container());
     }
@@ -232,7 +232,7 @@ public final class PolicyCases {
                 .orElse(verdict);
     }
 
-    /** A day is one of the policy's zone, in which its years end. */
+    /** Compares the retention. An expected day is in the policy's time zone. */
     private static Optional<String> failure(Case one, Optional<Policy.Retained> lock) {
         String until = lock.map(retained -> retained.until().toString()).orElse(NONE);
         String day = lock
@@ -270,7 +270,7 @@ public final class PolicyCases {
         return Optional.empty();
     }
 
-    /** A pair of targets is one in either order, and an action names it in that of the alphabet. */
+    /** Sorts the names in each pair of targets, as actions print them. */
     private static String inOrder(String action) {
         return PAIR.matcher(action).replaceAll(pair -> pair.group(1).compareTo(pair.group(2)) <= 0
                 ? pair.group()

@@ -16,9 +16,9 @@ import io.spillway.policy.TimeText;
 import io.spillway.policy.language.Suggestion;
 import io.spillway.policy.yaml.Yaml.Position;
 
-/** The entries of one mapping, read by name; what is not as it should be goes to the problems, and the value is empty then. */
+/** Reads the entries of a YAML mapping by name. An invalid entry is reported as a problem, and read as empty. */
 public final class Fields {
-    /** What the first line of every file that people write for us says. */
+    /** The {@code apiVersion} that every user-written file declares. */
     private static final String VERSION = "spillway/v1";
 
     private static final Pattern SIZE = Pattern.compile("([0-9]{1,9}) ?(B|KB|MB|GB|TB|KiB|MiB|GiB|TiB)");
@@ -71,7 +71,7 @@ public final class Fields {
         });
     }
 
-    /** Sees that the file is written for this version of Spillway. */
+    /** Reports a problem unless the file declares a supported {@code apiVersion}. */
     public void requireVersion() {
         String remedy = "write \"apiVersion: " + VERSION + "\"";
         requiredText("apiVersion", remedy).filter(version -> !version.text().equals(VERSION)).ifPresent(
@@ -83,7 +83,7 @@ public final class Fields {
         return at;
     }
 
-    /** Where the entry's key stands, or the mapping when there is none. */
+    /** Returns the position of the entry's key, or of the mapping if the entry is absent. */
     public Position at(String key) {
         Yaml.Entry entry = entries.get(key);
         return entry == null ? at : entry.at();
@@ -144,7 +144,7 @@ public final class Fields {
     public Optional<Instant> instant(Yaml.Scalar written) {
         Optional<Instant> time = TimeText.parse(written.text(), ZonedDateTime.now(ZoneOffset.UTC));
         if (time.isEmpty()) {
-            problems.add(written.at(), "\"" + written.text() + "\" is no time", INSTANT_REMEDY);
+            problems.add(written.at(), "\"" + written.text() + "\" is not a valid time", INSTANT_REMEDY);
         }
         return time;
     }

@@ -26,7 +26,9 @@ public record Problem(int line, int column, String message, String remedy) {
                 + "  remedy: " + remedy + "\n";
     }
 
-    /** As wide as what stands before the column; tabs stay tabs, since nobody knows how wide they are shown. */
+    /**
+     * Returns whitespace as wide as the text before the column. Tabs are kept, since their display width is unknown.
+     */
     private String padding(String source) {
         StringBuilder padding = new StringBuilder();
         source.codePoints().limit(column - 1L).forEach(character -> padding.append(character == '\t' ? '\t' : ' '));

@@ -8,7 +8,7 @@ import io.spillway.policy.yaml.Yaml.Position;
 
 /** The problems found so far in one text. */
 public final class Problems {
-    /** Nobody reads more, and a hostile text could have millions. */
+    /** More problems would not be read, and a hostile text could have millions. */
     private static final int MOST = 100;
 
     private final List<Problem> found = new ArrayList<>();
@@ -27,7 +27,7 @@ public final class Problems {
         return found.stream().sorted(Comparator.comparingInt(Problem::line).thenComparingInt(Problem::column)).toList();
     }
 
-    /** As {@link #inOrder()}, each with a look-alike character in its line of the text, if there is one. */
+    /** Returns the problems like {@link #inOrder()}, each noting any look-alike character in its line of the text. */
     public List<Problem> inOrder(String text) {
         return inOrder().stream().map(problem -> OddCharacters.blamed(problem, text)).toList();
     }

@@ -8,7 +8,7 @@ public sealed interface Yaml {
     /** Where the node begins. */
     Position at();
 
-    /** What a person calls such a node. */
+    /** Returns the node's type as messages name it. */
     String kind();
 
     record Mapping(Position at, List<Entry> entries) implements Yaml {

@@ -39,7 +39,7 @@ class ProtectionReaderTest {
     @CsvSource(delimiter = '|', textBlock = """
             {}                                       | has neither "target" nor "history"  | alone is enough
             { target: cool }                         | "cool"                              | cold
-            { target: cold+deep }                    | is no target                        | name one
+            { target: cold+deep }                    | is not a valid target name                        | name one
             { target: cold, every: 9s }              | "every" is 9 seconds                       | from 10s to 1d
             { target: cold, every: 2d }              | "every" is 2 days                       | from 10s to 1d
             { target: cold, every: often }           | often                               | 30

@@ -124,7 +124,7 @@ class PriceBooksTest {
             "storage: 0.003 | stroage: 1 | unknown key \"stroage\" in a storage class",
             "date: 2026-12-01 | date: yesterday | \"yesterday\" is not a day",
             "date: 2026-12-01 | dat: 2026-12-01 | a price book has no \"date\"",
-            "prices: aws | prices: a:b | \"a:b\" is no name that can be used here",
+            "prices: aws | prices: a:b | \"a:b\" is not a valid name",
             "us-east-1: | \"us east\": | \"us east\" cannot name a region"})
     void whatIsWrongIsNamedWithItsPlace(String right, String wrong, String message) {
         assertThat(OURS.with(CONTRACT.replace(right, wrong))).isInstanceOfSatisfying(Read.Rejected.class,

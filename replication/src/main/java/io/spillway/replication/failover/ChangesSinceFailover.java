@@ -28,7 +28,7 @@ import io.spillway.replication.protocol.DivergentVersion;
  */
 final class ChangesSinceFailover {
     private static final int PAGE = 1_000;
-    /** What a person has taken back was no client's. */
+    /** The origin of writes that an operator recovered, which distinguishes them from client writes. */
     static final String TAKEN = DivergentChange.ORIGIN;
 
     private final Map<Place, Change> last = new HashMap<>();
@@ -50,7 +50,7 @@ final class ChangesSinceFailover {
         }
     }
 
-    /** Answers whether the log tells everything. */
+    /** Reads a container's change log, and returns whether it is complete. */
     private boolean read(ChangeLog log, ContainerRef container, Set<Place> wanted) throws ObjectStoreException {
         long after = 0;
         while (log.read(Section.SINCE_CHOSEN, container, after, PAGE) instanceof Feed.Changes<Change>(var changes)) {
@@ -67,7 +67,7 @@ final class ChangesSinceFailover {
         return false;
     }
 
-    /** What had been late when this site was chosen, and came later, is older than the choice. */
+    /** Late objects that the appliance fetched after the failover were written before it, so they do not count. */
     private static boolean isOfClient(Change change) {
         return switch (change.kind()) {
             case PUT, MARKER, DELETE, MISSED ->
@@ -78,22 +78,24 @@ final class ChangesSinceFailover {
         };
     }
 
-    /** The site that took writes after that told the other one what there was in the end, and not what was deleted. */
+    /**
+     * The log says nothing about a version from an earlier failover: the next primary replicated only its final state,
+     * without the deletes.
+     */
     private static boolean isEarlier(DivergentVersion left) {
         return left.here() || left.earlier();
     }
 
-    /** Whether nobody has touched the key here since, so that what was left behind is the latest of it. */
+    /** Returns whether the key is unchanged since the failover, so that the divergent version is its latest. */
     boolean isLatest(DivergentVersion left) {
         return known.contains(left.container().ref()) && reason(left).isEmpty();
     }
 
-    /** Why an object does not come back unless a person names it. */
+    /** Returns why an object is recovered only if an operator names its key. */
     Optional<String> reason(DivergentVersion left) {
         if (isEarlier(left) || unknown.contains(left.container().ref())) {
             return Optional.of(
-                    "it is not known what clients have done to it since; if it is still wanted, take it by"
-                            + " its key, and with --as if another object has that key");
+                    "clients may have changed it since the failover; if it is still wanted, take it by its key, and with --as if another object has that key");
         }
         return Optional.ofNullable(last.get(new Place(left.container().ref(), left.key()))).map(change -> {
             String time = " here at " + change.time().truncatedTo(ChronoUnit.SECONDS);
@@ -106,9 +108,9 @@ final class ChangesSinceFailover {
     }
 
     /**
-     * Lets the log go of containers of which nothing is left behind.
+     * Stops retaining the change log of containers that have no divergent writes.
      *
-     * @param settled whether a container is at both sites what it is here, and nobody has to decide over anything in it
+     * @param settled whether both sites agree on a container, and nothing in it awaits an operator
      */
     static void forget(ChangeLog log, Settled settled) throws ObjectStoreException, IOException {
         List<ContainerRef> page = log.pending(Section.SINCE_CHOSEN, Optional.empty(), PAGE);
@@ -122,7 +124,7 @@ final class ChangesSinceFailover {
         }
     }
 
-    /** The other site may have to be asked. */
+    /** Tests whether a container has no divergent writes left. It may call the peer. */
     interface Settled {
         boolean test(ContainerRef container) throws IOException, ObjectStoreException;
     }

@@ -36,13 +36,13 @@ final class DivergentBuckets {
         Optional<ContainerEntry> here = directory.findContainer(former.name());
         if (here.isPresent() && !here.get().account().equals(former.account())) {
             throw new IOException(
-                    "it is of account " + former.account() + ", and the bucket of this name is now of account "
+                    "it belongs to account " + former.account() + ", and the bucket of this name now belongs to account "
                             + here.get().account() + "; drop it, or delete that bucket first");
         }
         return here.map(ContainerEntry::ref);
     }
 
-    /** Empty if a node of an earlier release leads the bucket's group. */
+    /** Returns a bucket's settings, or empty if a node of an earlier release leads its group. */
     Optional<Section.Settings> settings(ContainerRef container) throws ObjectStoreException {
         return directory.stream().check(container, Optional.empty(), 1).settings();
     }

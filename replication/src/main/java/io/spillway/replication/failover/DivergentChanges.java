@@ -52,7 +52,7 @@ public final class DivergentChanges {
     private final Peer peer;
     private final DivergentBuckets buckets;
     private final Map<ContainerRef, Count> counts = new ConcurrentHashMap<>();
-    /** Empty if the peer has format 23, and so does not know the requests of this class. */
+    /** Holds the peer's count, or is empty if the peer has format 23 and so does not support this class's requests. */
     private volatile Optional<Count> atPeer = Optional.of(Count.NONE);
 
     interface Peer {

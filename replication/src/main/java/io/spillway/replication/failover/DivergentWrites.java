@@ -70,12 +70,12 @@ import org.slf4j.LoggerFactory;
 public final class DivergentWrites {
     private static final Logger LOG = LoggerFactory.getLogger(DivergentWrites.class);
     private static final int PAGE = 200;
-    /** Whoever asks is answered by then, and goes on with the next page. */
+    /** A page ends after this time, so that the caller gets a response and continues with the next one. */
     private static final Duration PAGE_TIME = Duration.ofMinutes(1);
-    /** The other site says each second how many it has. */
+    /** The peer reports its count every second; after this long it counts as offline. */
     private static final Duration SILENCE = Duration.ofSeconds(10);
     private static final int PIECE_BYTES = 1 << 20;
-    /** For the largest object that one PUT may write, over a slow line. */
+    /** Long enough for the largest single PUT over a slow link. */
     private static final Duration TIMEOUT = Duration.ofDays(1);
 
     private final SiteContext members;
@@ -88,7 +88,10 @@ public final class DivergentWrites {
     private volatile Instant heard = Instant.EPOCH;
     private final Predicate<ContainerRef> told;
 
-    /** @param told whether the other site has gone back to where this one was chosen, so that it says what it had alone */
+    /**
+     * @param told whether the peer has rolled a container back to the failover point, so that it can list its divergent
+     *     writes
+     */
     public DivergentWrites(SiteContext members, Link link, Predicate<ContainerRef> told) {
         this.told = told;
         this.members = members;
@@ -110,16 +113,16 @@ public final class DivergentWrites {
     }
 
     /**
-     * What became of a page.
+     * The result of recovering or dropping a page.
      *
-     * @param done objects that were taken or dropped
-     * @param kept what stays as it is, and why
+     * @param done objects that were recovered or dropped
+     * @param kept objects that were skipped, with the reasons
      */
     public record Decided(List<DivergentVersion> done, List<Kept> kept, Optional<DivergenceCursor> next) {}
 
     public record Kept(DivergentVersion object, String reason) {}
 
-    /** What this site has, and then, where clients write here, what the other one has. */
+    /** Lists this site's divergent versions and then, at the primary, those of the secondary. */
     public DivergencePage list(DivergenceQuery wanted, Optional<DivergenceCursor> after) throws IOException {
         if (after.isPresent() && !after.get().here()) {
             return there(wanted, after);
@@ -139,7 +142,7 @@ public final class DivergentWrites {
                 .filter(container -> wanted.bucket().map(container.name()::equals).orElse(true));
     }
 
-    /** Buckets of which the other site has not said yet what it had alone when this one was chosen. */
+    /** Returns the buckets for which the former primary has not reported its divergent writes yet. */
     public List<ContainerName> unheard(DivergenceQuery wanted) throws IOException {
         List<ContainerName> unheard = new ArrayList<>();
         try {
@@ -185,7 +188,7 @@ public final class DivergentWrites {
 
     private DivergencePage there(DivergenceQuery wanted, Optional<DivergenceCursor> after) throws IOException {
         if (!(ask(new Message.ListLeft(wanted, after)) instanceof Message.LeftPage(DivergencePage page))) {
-            throw new IOException("the other site does not say what was left behind there");
+            throw new IOException("the other site did not return its left-behind objects");
         }
         return new DivergencePage(
                 page.objects().stream()
@@ -204,11 +207,11 @@ public final class DivergentWrites {
     }
 
     /**
-     * Puts one page of them into their buckets, as new objects, and drops them where they were left. What clients have written or
-     * deleted since is right: such an object stays where it is unless its key is named, and nothing that is newer is ever replaced.
+     * Recovers a page of divergent versions into their buckets as new objects, and drops the originals. Later client
+     * writes and deletes win: such an object is skipped unless its key is named, and a newer object is never replaced.
      *
-     * @param as another key for a single one
-     * @throws IOException if clients write at the other site, so that it has to be done there
+     * @param as another key, for a single object
+     * @throws IOException if this site is not the primary
      */
     public Decided take(DivergenceQuery wanted, Optional<ObjectKey> as, Optional<DivergenceCursor> after)
             throws IOException {
@@ -219,12 +222,12 @@ public final class DivergentWrites {
         }
         DivergencePage page = list(wanted, after);
         if (page.objects().isEmpty() && !unheard(wanted).isEmpty()) {
-            throw new IOException("the lost site has not said yet what it had alone in bucket "
-                    + unheard(wanted).getFirst() + "; try it again when that site is back");
+            throw new IOException("the former primary has not yet reported its unreplicated writes in bucket "
+                    + unheard(wanted).getFirst() + "; try again when that site is back");
         }
         if (as.isPresent() && page.objects().size() > 1) {
             throw new IOException(page.objects().size()
-                    + " objects are meant, and one of them only can get another key; name its version too");
+                    + " objects match, but only one can be given another key; specify its version too");
         }
         ChangesSinceFailover since;
         try {
@@ -240,7 +243,8 @@ public final class DivergentWrites {
                 throw new IOException(reason.get());
             }
             if (wanted.version().isEmpty()) {
-                // Asked once: when the latest is taken, the next one would seem to be.
+                // Look it up once per key: after the latest version is recovered, the next would appear to be the
+                // latest.
                 String place = left.bucket() + "/" + left.key();
                 if (!latest.containsKey(place)) {
                     latest.put(place, latest(left, page.objects()));
@@ -262,7 +266,7 @@ public final class DivergentWrites {
         }, /* taken= */ true);
     }
 
-    /** The latest version of its key that was left behind. They may stand on several pages. */
+    /** Returns the latest divergent version of the same key. The versions may span several pages. */
     @SuppressWarnings("ReferenceEquality") // tests the position in the page
     private VersionId latest(DivergentVersion left, List<DivergentVersion> page) throws IOException {
         boolean alone = left != page.getFirst() && left != page.getLast()
@@ -280,7 +284,7 @@ public final class DivergentWrites {
             DivergencePage versions = list(same, next);
             for (DivergentVersion other : versions.objects()) {
                 Instant then = emptyPiece(other).modified();
-                // Of the same millisecond any one, but always the same.
+                // Break ties within a millisecond deterministically.
                 if (then.isAfter(modified)
                         || then.equals(modified) && other.version().value().compareTo(latest.value()) > 0) {
                     latest = other.version();
@@ -292,7 +296,10 @@ public final class DivergentWrites {
         return latest;
     }
 
-    /** The piece behind the stored bytes, which has the bucket's settings. Authentication tags lie beyond the version's size. */
+    /**
+     * Reads the empty piece after the stored bytes, which carries the bucket's settings. Authentication tags lie beyond
+     * the version's size.
+     */
     private Message.LeftPiece emptyPiece(DivergentVersion left) throws IOException {
         Message.LeftPiece atSize = piece(left, left.bytes());
         return atSize.bytes().length == 0 ? atSize : piece(left, atSize.head().storedSize());
@@ -304,10 +311,10 @@ public final class DivergentWrites {
         if ((left.here() ? answer(wanted) : ask(wanted)) instanceof Message.LeftPiece found) {
             return found;
         }
-        throw new IOException("it cannot be read where it was left");
+        throw new IOException("it cannot be read at the site that holds it");
     }
 
-    /** Removes one page of them for good. */
+    /** Permanently deletes a page of divergent versions. */
     public Decided drop(DivergenceQuery wanted, Optional<DivergenceCursor> after) throws IOException {
         return decide(list(wanted, after), _ -> {}, /* taken= */ false);
     }
@@ -352,7 +359,7 @@ public final class DivergentWrites {
         return new Decided(done, kept, page.next());
     }
 
-    /** @param latest whether it is newer than what stands under its key */
+    /** @param latest whether the version is newer than the key's current object */
     private void put(DivergentVersion left, ObjectKey key, boolean latest) throws IOException, ObjectStoreException {
         if (buckets.find(left.container()).isEmpty()) {
             buckets.create(left.container(), emptyPiece(left).settings().orElseThrow(() -> new IOException(
@@ -375,21 +382,21 @@ public final class DivergentWrites {
                 bytes);
     }
 
-    /** A client may write in this very moment. */
+    /** Returns a condition that fails if a client writes the key concurrently. */
     private WriteCondition asItIs(DivergentVersion left) throws ObjectStoreException {
         return directory.current(left.container().ref(), left.key())
                 .<WriteCondition>map(older -> new WriteCondition.IfMatch(older.head().etag()))
                 .orElse(WriteCondition.IF_ABSENT);
     }
 
-    /** It is written for the account that has the bucket, within its quota. */
+    /** Returns the context for writing as the bucket's owner, so that its quota applies. */
     static RequestContext as(AccountName account, InstantSource clock) {
         return new RequestContext(new Principal.AccountPrincipal(account, ChangesSinceFailover.TAKEN, KeyRights.ALL),
                 "left-behind",
                 clock.instant().plus(TIMEOUT));
     }
 
-    /** The bytes of one, piece by piece. */
+    /** Streams the bytes of a divergent version, piece by piece. */
     private final class Coming implements ObjectSource {
         private final DivergentVersion left;
         private final ObjectHead head;
@@ -430,7 +437,7 @@ public final class DivergentWrites {
             return count;
         }
 
-        /** What its client gave or got for it. */
+        /** Returns the checksums of the original upload. */
         @Override
         public Map<ChecksumAlgorithm, byte[]> expected() {
             if (Envelope.isIn(head.attributes())) {
@@ -447,7 +454,6 @@ public final class DivergentWrites {
         }
     }
 
-    // What the other site asks.
 
     public Message.Answered answer(Message.ListLeft ask) throws IOException {
         return new Message.LeftPage(here(ask.wanted(), ask.after()));
@@ -486,7 +492,7 @@ public final class DivergentWrites {
         }
     }
 
-    /** The other site reads nothing else by this. */
+    /** Checks that the requested version is divergent, so that the peer cannot read other objects this way. */
     private boolean isLeft(Message.ReadLeft ask) {
         try {
             Optional<Position> after = Optional.empty();
@@ -501,12 +507,12 @@ public final class DivergentWrites {
                 after = Optional.of(new Position(page.getLast().key(), page.getLast().version()));
             }
         } catch (ObjectStoreException e) {
-            LOG.warn("what was left behind in container {} cannot be read", ask.container(), e);
+            LOG.warn("the left-behind objects of bucket {} cannot be read", ask.container(), e);
             return false;
         }
     }
 
-    /** Leaves all behind that a bucket holds which the other site has never heard of. */
+    /** Sets aside all contents of a bucket that was never replicated to the peer. */
     void leave(ContainerRef container) throws ObjectStoreException {
         Standing _ = directory.stream().goBack(container, 0);
         count(container);
@@ -527,13 +533,13 @@ public final class DivergentWrites {
         }
     }
 
-    /** Counts them in a bucket. It reads the bucket's file, so it is done when something may have changed. */
+    /** Counts a bucket's divergent writes. It reads the bucket's file, so call it only after a possible change. */
     public void count(ContainerRef container) {
         try {
             counts.put(container, directory.stream().countLeftBehind(container));
             changes.count(container);
         } catch (ObjectStoreException e) {
-            LOG.warn("what was left behind in container {} could not be counted", container, e);
+            LOG.warn("the left-behind objects of bucket {} could not be counted", container, e);
         }
     }
 
@@ -549,12 +555,12 @@ public final class DivergentWrites {
                 account -> directory.containersOf(account).forEach(container -> count(container.ref())));
     }
 
-    /** How many this site has. */
+    /** Returns the number of divergent versions at this site. */
     public long counted() {
         return counts.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** The other site has said how many it has. */
+    /** Records the number of divergent versions that the peer has reported. */
     void countThere(long number) {
         there = number;
         heard = members.clock().instant();
@@ -564,7 +570,7 @@ public final class DivergentWrites {
         return there;
     }
 
-    /** Keeps the log of what clients do no longer where nothing is left to decide. */
+    /** Stops retaining the change log of buckets whose divergent writes are all resolved. */
     public void forgetChanges() throws ObjectStoreException, IOException {
         ChangesSinceFailover.forget(directory.changeLog(), container -> {
             if (members.isForeign(container)) {

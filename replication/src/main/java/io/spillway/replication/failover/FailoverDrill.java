@@ -35,10 +35,12 @@ import io.spillway.replication.stream.ChangeSender;
  * files, and checks a random sample of objects against the primary's checksums.
  */
 public final class FailoverDrill {
-    /** Buckets that are tried, drawn by chance; a file of ten million objects takes a minute. Of the others it is known how far they are. */
+    /**
+     * Only a random sample of buckets is tested, because a file of ten million objects takes a minute. For the others,
+     * the drill checks the replication state.
+     */
     private static final int BUCKETS = 100;
     private static final int OBJECTS = 10;
-    /** Of a larger object, so much is read. */
     private static final long MOST_BYTES = 64L << 20;
 
     private final SiteContext members;
@@ -55,7 +57,7 @@ public final class FailoverDrill {
         this.threads = threads;
     }
 
-    /** The result of the drill with this number, which begins now if it is a new one; empty as long as it runs. */
+    /** Starts the drill with this number if it is new. Returns its report, or empty while it runs. */
     public synchronized Optional<DrillReport> of(long asked, Instant complete) {
         if (asked != number) {
             number = asked;
@@ -102,7 +104,7 @@ public final class FailoverDrill {
                 problems.add("it is not fully replicated, and would be read-only");
             }
             if (standing.late() > 0) {
-                problems.add(standing.late() + " objects have not come; spillway site status names them");
+                problems.add(standing.late() + " objects have not arrived; spillway site status names them");
             }
             if (!stream.keepsCopy(container.ref(), ChangeSender.FOLLOWER)) {
                 members.node().arriving().refusalOfWrites(container)
@@ -129,7 +131,7 @@ public final class FailoverDrill {
         return new BucketDrill(container.name().value(), takesWrites, read, bytes, problems);
     }
 
-    /** Each block is compared with its checksum. Answers how much was read. */
+    /** Reads a version, verifying each block's checksum, and returns the bytes read. */
     private long read(ContainerName container, ObjectVersion version, List<String> problems) {
         if (Envelope.of(version.head().attributes()).flatMap(Envelope::builtInKeyId)
                 .filter(members.targets().destroyedKeys()::contains).isPresent()) {
@@ -144,7 +146,7 @@ public final class FailoverDrill {
                 content.select(new ByteRange(0, length));
                 ByteBuffer buffer = ByteBuffer.allocate(ObjectContent.PREFERRED_BUFFER);
                 while (content.read(buffer.clear()) >= 0) {
-                    // What is wrong ends it.
+                    // A checksum mismatch throws.
                 }
             }
             return length;

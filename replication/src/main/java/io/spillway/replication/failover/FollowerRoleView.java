@@ -13,12 +13,12 @@ import io.spillway.cluster.registry.SealedSites.Site;
  * promoted meanwhile, so followers wait for its confirmation.
  */
 public final class FollowerRoleView {
-    /** The term and the epoch of which it is sure. */
+    /** The row that holds the term and epoch for which the leader has confirmed the primary role. */
     private static final String SURE = "site.sure";
 
     private final MemberDirectory directory;
     private final SealedSites sites;
-    /** What was read or written last, so that a write of a client reads nothing. */
+    /** Caches that row, so that client writes need not read it. */
     private volatile String known = "";
 
     public FollowerRoleView(MemberDirectory directory, SealedSites sites) {
@@ -30,7 +30,7 @@ public final class FollowerRoleView {
         return term + " " + site.epoch();
     }
 
-    /** The other site, and what this one does now. */
+    /** Returns the peer site, with this site's effective role. */
     public Optional<Site> acting() {
         return sites.find().map(site -> site.role() != Role.WRITES || isSure(text(directory.term(), site))
                 ? site
@@ -45,10 +45,10 @@ public final class FollowerRoleView {
     }
 
     /**
-     * Tells the other nodes, if there are any.
+     * Publishes to the other nodes, if any, that this site is confirmed as primary.
      *
-     * @param term in which this node leads
-     * @param writing the other site, while this one is sure that it takes the writes
+     * @param term the term in which this node leads
+     * @param writing the peer site's record
      */
     public void tell(long term, Site writing) {
         String now = text(term, writing);
@@ -57,7 +57,7 @@ public final class FollowerRoleView {
                 directory.texts().keep(sites.namespace().qualify(SURE), now);
                 known = now;
             } catch (ObjectStoreException e) {
-                throw new IllegalStateException("the other nodes are not told now: " + e.getMessage(), e);
+                throw new IllegalStateException("the site's role cannot be published to the other nodes: " + e.getMessage(), e);
             }
         }
     }

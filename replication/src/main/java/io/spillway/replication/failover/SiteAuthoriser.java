@@ -30,7 +30,7 @@ public final class SiteAuthoriser implements Authoriser {
         if (other.isPresent()) {
             switch (other.get().role()) {
                 case WRITES -> {
-                    // As if it were alone.
+                    // The primary accepts writes like an unpaired site.
                 }
                 case HANDS_OVER -> throw new ObjectStoreException.Unavailable(
                         "a failover between this site and site " + other.get().name() + " is in progress",

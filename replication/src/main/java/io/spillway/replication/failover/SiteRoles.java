@@ -39,13 +39,13 @@ public final class SiteRoles {
     private static final Logger LOG = LoggerFactory.getLogger(SiteRoles.class);
     private static final String BOTH_WRITE = "split brain: both sites are primary. On the site that should stay primary, run: spillway site promote"
             + " --lost. The other becomes the secondary and keeps its divergent writes";
-    /** Clients get 503 meanwhile. */
+    /** Client writes get 503 during a switchover. */
     static final Duration HANDING_OVER = Duration.ofSeconds(60);
-    /** Whoever asks for the writes waits so long for a site that has been silent. */
+    /** How long a promotion waits for a peer that has been silent. */
     public static final Duration ASKING = Duration.ofSeconds(3);
-    /** What a site has said before it was killed may come so much later. */
+    /** A message may arrive this long after its sender was killed. */
     private static final Duration ON_THE_WAY = Duration.ofMillis(500);
-    /** Durable so often; in between, it is in memory. */
+    /** The recovery point is persisted at this interval, and kept in memory in between. */
     private static final Duration NOTE_COMPLETE = Duration.ofSeconds(10);
 
     private final SiteContext members;
@@ -60,7 +60,7 @@ public final class SiteRoles {
     private volatile boolean greeted;
     private volatile boolean settled;
     private volatile Optional<Wish> wish = Optional.empty();
-    /** Since when the other site could have handed the writes over. */
+    /** When the wait for the peer to step down began. */
     private volatile Instant asked = Instant.EPOCH;
     private volatile Optional<Finding> finding = Optional.empty();
     private volatile @Nullable Instant heard;
@@ -69,13 +69,13 @@ public final class SiteRoles {
     private volatile boolean otherFollows;
     private volatile boolean otherWrites;
     private volatile boolean closed;
-    /** Whether the other site may hold an offer of the next epoch, and take it up at any time. */
+    /** Whether the peer may hold an offer of the next epoch, which it could accept at any time. */
     private volatile boolean offered;
     private volatile Instant sealed;
 
     /**
-     * @param silence after which the other site does not answer any more
-     * @param doubt for how long it is not sure that the roles are as they were, unless the other site is heard before
+     * @param silence the time after which the peer counts as unreachable
+     * @param doubt how long the stored roles count as unconfirmed, unless the peer responds earlier
      */
     public SiteRoles(SiteContext members, Site site, Replicator replicator, DivergentWrites leftBehind,
             TargetClaims claims, SiteTimeline timeline, Duration silence, Duration doubt) {
@@ -94,14 +94,14 @@ public final class SiteRoles {
         this.sealed = members.clock().instant();
     }
 
-    /** Why a site that was restored takes no writes, and what a person can do. */
+    /** Returns why a restored site rejects writes, and what the operator can do. */
     public static String restored(Site other) {
         return "this site was restored from a backup, and site " + other.name()
                 + " may have newer data. If that one is right, fail over to it; run there: spillway site promote"
                 + " --lost. If this one is right, unpair the sites; run here: spillway site remove";
     }
 
-    /** As people read it. */
+    /** Truncates a time for display. */
     public static Instant second(Instant time) {
         return time.truncatedTo(ChronoUnit.SECONDS);
     }
@@ -111,8 +111,8 @@ public final class SiteRoles {
     }
 
     /**
-     * The other site, and what this one does now. It takes the writes when each bucket does, and when it has asked the other site,
-     * which may have been chosen while this one was away, or has found nobody there.
+     * Returns the peer site, with this site's effective role. A primary accepts writes only once all its buckets do,
+     * and once the peer, which may have been promoted meanwhile, has responded or timed out.
      */
     public Optional<Site> acting() {
         return sites.find().map(site -> site.role() == Role.WRITES
@@ -121,7 +121,7 @@ public final class SiteRoles {
                         : site);
     }
 
-    /** When the other site was heard last, since the start. */
+    /** Returns the time of the last contact with the peer in this session. */
     public Optional<Instant> heard() {
         return Optional.ofNullable(heard);
     }
@@ -130,7 +130,7 @@ public final class SiteRoles {
         heard = members.clock().instant();
     }
 
-    /** Only a site that follows listens, or has nothing to say for long. */
+    /** Records that the peer is a secondary: only a secondary polls for requests, or sends none for a long time. */
     public void hearFollower() {
         otherFollows = true;
     }
@@ -139,7 +139,7 @@ public final class SiteRoles {
         return heard().filter(members.clock().instant().minus(silence)::isBefore).isPresent();
     }
 
-    /** Up to which time the site that follows has everything that waits for no bytes. */
+    /** Returns the time up to which the secondary has every change, except late objects. */
     public Instant complete() {
         return complete;
     }
@@ -148,9 +148,8 @@ public final class SiteRoles {
         complete = time;
     }
 
-    // What the other site says of its role.
 
-    /** Hears what the other site answers to a beat or an offer, and follows it if it has been chosen later. */
+    /** Handles the peer's response to a heartbeat or offer, and demotes this site if the peer's epoch is higher. */
     public Message.Heard hear(Answered answer) throws IOException, ObjectStoreException {
         if (!(answer instanceof Message.Heard other)) {
             throw new IOException(answer instanceof Message.Failed(String reason)
@@ -178,12 +177,12 @@ public final class SiteRoles {
         return other;
     }
 
-    /** Says what to do if either site was reverted or cloned. */
+    /** Returns the alarm text if either site was reverted or cloned. */
     public Optional<String> divergence() {
         return sites.find().flatMap(site -> timeline.problem(site.role(), complete));
     }
 
-    /** Says what to do if both sites take writes and neither follows. */
+    /** Returns the alarm text if both sites are primary in the same epoch. */
     public Optional<String> split() {
         return sites.find().filter(site -> site.role() == Role.WRITES && otherWrites && site.epoch() == othersEpoch)
                 .map(_ -> BOTH_WRITE);
@@ -237,9 +236,11 @@ public final class SiteRoles {
                 Optional.of(leftBehind.changes().local()), timeline.marks());
     }
 
-    // How the roles change.
 
-    /** The epoch is durable before the first bucket takes a write, and this site says that it takes them after the last one does. */
+    /**
+     * Makes this site the primary. The epoch is durable before the first bucket accepts writes, and the role takes
+     * effect after the last one does.
+     */
     private synchronized void takeOver(long epoch) throws IOException, ObjectStoreException {
         if (epoch <= site().epoch()) {
             return;
@@ -260,11 +261,12 @@ public final class SiteRoles {
             return;
         }
         if (!settled) {
-            // Each bucket knows of each choice, also where a crash cut it short.
+            // Every bucket must see every role change, even one that a crash interrupted.
             settleAll(site());
         }
         if (site().role() == Role.FOLLOWS) {
-            // The other site has kept the writes. If it has just taken them, somebody may want them back already.
+            // The peer stayed primary, which ends the switchover request. After a real role change, a request to switch
+            // back may already be pending.
             wish = Optional.empty();
         }
         settled = false;
@@ -274,7 +276,7 @@ public final class SiteRoles {
         settle();
     }
 
-    /** Has each bucket of the pair do what its site does, unless that is so. A crash may have cut it short. */
+    /** Applies the site's role to each replicated bucket, unless that is done. A crash may have interrupted it. */
     public synchronized void settle() throws ObjectStoreException {
         Optional<Site> site = settled ? Optional.empty() : sites.find();
         if (site.isPresent()) {
@@ -299,7 +301,8 @@ public final class SiteRoles {
 
     private void settle(ContainerEntry container, Site site) throws ObjectStoreException {
         if (stream.keepsCopy(container.ref(), ChangeSender.FOLLOWER)) {
-            // Its copy stays as it is, so the two go their own ways: one takes writes when its site does, the other one never.
+            // A retained site replica is independent of its original: the original accepts writes when its site does,
+            // and the replica never does.
             return;
         }
         if (site.role() == Role.FOLLOWS
@@ -310,7 +313,7 @@ public final class SiteRoles {
             return;
         }
         boolean writing = stream.isWriting(container.ref());
-        // One that was never here whole stays as it is, until the other site is back and can go on.
+        // A bucket that was never fully replicated stays read-only until the peer returns and completes it.
         if (site.role() == Role.WRITES && !writing && stream.standing(container.ref()).whole()) {
             stream.startWriting(container.ref(), site.epoch(), Optional.of(ChangeSender.FOLLOWER));
         } else if (site.role() == Role.FOLLOWS) {
@@ -328,26 +331,26 @@ public final class SiteRoles {
         }
     }
 
-    /** Whether this site has written last, and something. */
+    /** Returns whether the container has changes and its latest epoch belongs to this site. */
     public boolean isOwn(Standing standing) {
         return standing.position() > 0 && standing.epochs().getLast().site().equals(members.self());
     }
 
-    /** Takes no more writes, since the other site is to have them. */
+    /** Stops accepting writes, in preparation for a switchover to the peer. */
     public synchronized void seal() {
         sealed = members.clock().instant();
         sites.change(same -> same.role() == Role.WRITES ? same.in(Role.HANDS_OVER, same.epoch()) : same);
     }
 
     /**
-     * Has the rest sent, and offers the writes to the other site. If that takes too long, they stay here. After an offer, this site
-     * has to hear first that it was not taken.
+     * Sends the remaining changes, and offers the primary role to the peer. On timeout this site stays primary, but
+     * after an offer it must first confirm that the peer did not accept.
      */
     public void handOver(Link link) throws IOException, ObjectStoreException {
         long next = site().epoch() + 1;
         Instant end = sealed.plus(HANDING_OVER);
         try {
-            // After a restart, the other site may have the writes already.
+            // After a restart, the peer may already be the primary.
             Message.Heard _ = hear(link.say(beat(Optional.empty())));
             if (site().role() == Role.HANDS_OVER) {
                 replicator.sendRest(site(), end);
@@ -363,19 +366,19 @@ public final class SiteRoles {
         }
     }
 
-    /** A person may have had this site take the writes back meanwhile. */
+    /** Returns whether the offer may still be sent. An operator may have promoted this site again meanwhile. */
     private synchronized boolean offers(long epoch) throws IOException {
         offered = site().role() == Role.HANDS_OVER && site().epoch() < epoch;
         return offered;
     }
 
-    /** @param found what has come of the other site's wish for the writes */
+    /** @param found the result of the peer's switchover request */
     public Message.Beat beat(Optional<Finding> found) throws IOException, ObjectStoreException {
         Site site = site();
         return new Message.Beat(members.self(), site.role(), site.epoch(), complete, found, timeline.advance());
     }
 
-    /** The writes stay here. The other site has heard of it if it could have taken them. */
+    /** Aborts a switchover and stays primary. If the peer may hold an offer, it must acknowledge this first. */
     private void keep(Link link, long epoch, Exception reason) throws IOException, ObjectStoreException {
         if (offered) {
             Answered answer;
@@ -394,13 +397,13 @@ public final class SiteRoles {
             }
         }
         takeOver(epoch);
-        throw new IOException("the writes stay here: " + reason.getMessage(), reason);
+        throw new IOException("this site remains the primary: " + reason.getMessage(), reason);
     }
 
     /**
-     * Has this site take the writes, and returns when it does.
+     * Promotes this site to primary, and returns once it accepts writes.
      *
-     * @param lost whether the other site is gone, so that it need not be asked
+     * @param lost whether the peer is gone, so that its consent is not needed
      */
     public Site promote(boolean lost) throws IOException {
         requireNotRestored();
@@ -417,7 +420,7 @@ public final class SiteRoles {
         return await(Terms.NOW);
     }
 
-    /** Has this site take the writes once nothing differs between the two. */
+    /** Promotes this site once verification finds no difference between the sites. */
     public VerificationReport failBack() throws IOException {
         requireNotRestored();
         requireFollows();
@@ -426,7 +429,7 @@ public final class SiteRoles {
                 .orElseThrow(() -> new IOException("this site is the primary, but the sites were not compared first"));
     }
 
-    /** Its objects may have lost their bytes, so it can neither follow nor be followed as if nothing had happened. */
+    /** A restored site's objects may have lost their data, so it cannot simply resume either role. */
     private void requireNotRestored() throws IOException {
         if (site().role() == Role.RESTORED) {
             throw new IOException(restored(site()));
@@ -447,7 +450,7 @@ public final class SiteRoles {
         Optional<Site> writing = writing();
         while (writing.isEmpty()) {
             if (closed || !Waits.sleep(Intervals.PAUSE)) {
-                throw new IOException("the appliance stops");
+                throw new IOException("the appliance is shutting down");
             }
             writing = writing();
         }
@@ -463,14 +466,17 @@ public final class SiteRoles {
         asked = members.clock().instant();
     }
 
-    /** Whether the other site is there now. One that has the writes, or is offered them, says or answers something each second. */
+    /**
+     * Returns whether the peer is alive right now. A primary, or a site in a switchover, sends or responds every
+     * second.
+     */
     private boolean isTalking() throws IOException {
         Instant begun = members.clock().instant();
         boolean talking = false;
         while (!talking && site().role() != Role.WRITES && isThere()
                 && members.clock().instant().isBefore(begun.plus(ASKING))) {
             if (closed || !Waits.sleep(Intervals.PAUSE)) {
-                throw new IOException("the appliance stops");
+                throw new IOException("the appliance is shutting down");
             }
             talking = heard().filter(begun.plus(ON_THE_WAY)::isBefore).isPresent();
         }
@@ -479,10 +485,10 @@ public final class SiteRoles {
 
     private synchronized void choose(boolean otherTalks) throws IOException, ObjectStoreException {
         Site site = site();
-        // The other site may have taken an offer up that this one knows nothing more of.
+        // The peer may have accepted an offer without this site learning of it.
         long next = Math.max(site.epoch() + (offered ? 1 : 0), othersEpoch) + 1;
         if (site.role() == Role.WRITES) {
-            // The other site may have been chosen too. This one is chosen now, and that one follows when it is back.
+            // The peer may have been promoted too. The higher epoch makes it the secondary when it returns.
             claims.promoting(next);
             sites.change(same -> same.in(Role.WRITES, next));
             greeted = true;
@@ -494,7 +500,7 @@ public final class SiteRoles {
         }
     }
 
-    /** This site, if it takes the writes; empty as long as it may come to that. */
+    /** Returns the site once it is primary, or empty while the promotion is in progress. */
     private synchronized Optional<Site> writing() throws IOException {
         Optional<Site> writing = acting().filter(site -> site.role() == Role.WRITES);
         Optional<String> refusal = writing.isPresent() ? Optional.empty() : refusal(members.clock().instant());
@@ -525,9 +531,9 @@ public final class SiteRoles {
         }
         if (!isThere() && now.isAfter(asked.plus(ASKING))) {
             return Optional
-                    .of("the other site does not answer. If it is lost, run this with --lost; what it took "
+                    .of("the other site does not answer. If it is lost, run this with --lost; the writes that it accepted "
                             + (complete.equals(Instant.EPOCH) ? "" : "after " + second(complete) + " ")
-                            + "is missing then");
+                            + "will be missing");
         }
         return over
                 ? Optional.of("the other site has not given up the primary role; its spillway site status says why."
@@ -535,7 +541,7 @@ public final class SiteRoles {
                 : Optional.empty();
     }
 
-    /** Nobody waits for the writes any longer. */
+    /** Fails any promotion that is still waiting. */
     public void close() {
         closed = true;
     }

@@ -13,7 +13,7 @@ import io.spillway.replication.status.VerificationReport;
 
 /** Verifies both sites before a planned switchover, on request. Clients keep writing meanwhile. */
 public final class SwitchoverCheck {
-    /** What differs is mended, and then nothing may differ any more. */
+    /** Each pass repairs the differences that it finds, and the last pass must find none. */
     private static final int PASSES = 3;
 
     private final Comparing comparing;
@@ -31,15 +31,15 @@ public final class SwitchoverCheck {
         this.threads = threads;
     }
 
-    /** What the site is told that has asked. */
+    /** Returns the result to report to the site that requested the switchover. */
     public Optional<Finding> finding() {
         return finding;
     }
 
     /**
-     * Whether the writes may go over. The first question about a wish begins the comparison that it asks for.
+     * Returns whether the switchover may proceed. The first call for a request starts its verification.
      *
-     * @param told what the other site knows: it has to have the proof before it gets the writes
+     * @param told the result that the peer has received; it needs the report before it becomes primary
      */
     public boolean allows(Optional<Wish> wish, Optional<Finding> told) {
         if (wish.isEmpty()) {
@@ -54,7 +54,7 @@ public final class SwitchoverCheck {
             finding = Optional.of(Finding.underWay(number));
             threads.execute(() -> {
                 Finding found = compare(number);
-                // Somebody may have asked again meanwhile.
+                // A newer request may have replaced this one.
                 finding = finding.map(known -> known.wish() == number ? found : known);
             });
         }

@@ -4,8 +4,8 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.transition.Expiry.Position;
 
 /**
- * Where a page ends.
+ * The position after a page of divergent versions.
  *
- * @param here whether that is at this site; the other one's follow
+ * @param here whether it is in this site's list, which precedes the peer's
  */
 public record DivergenceCursor(boolean here, ContainerName bucket, Position last) {}

@@ -10,9 +10,9 @@ import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 /**
  * A version that the former primary had not replicated at failover.
  *
- * @param here whether this site has it, and not the other one
+ * @param here whether this site holds it, rather than the peer
  * @param since when it was set aside
- * @param earlier whether the site that has it took writes again after that
+ * @param earlier whether the site that holds it has been primary again since
  */
 public record DivergentVersion(boolean here, ContainerEntry container, ObjectKey key, VersionId version, long bytes,
         Instant since, boolean earlier) {

@@ -5,9 +5,9 @@ import java.io.IOException;
 /** A request channel to the peer site. Thread-safe. */
 public interface Link {
     /**
-     * Says something and waits for the answer.
+     * Sends a request and waits for the response.
      *
-     * @throws IOException if none came; the other site may have done what was asked all the same
+     * @throws IOException if none arrived; the peer may still have executed the request
      */
     Message.Answered say(Message.Said message) throws IOException;
 }

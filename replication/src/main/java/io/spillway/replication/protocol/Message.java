@@ -76,7 +76,7 @@ import io.spillway.replication.status.VerificationReport;
         @JsonSubTypes.Type(value = Message.Settings.class, name = "settings"),
         @JsonSubTypes.Type(value = Message.Failed.class, name = "failed")})
 public sealed interface Message {
-    /** What the writing site says. */
+    /** A request from the primary. */
     sealed interface Said extends Message {}
 
     /** A request about one container. */
@@ -84,43 +84,47 @@ public sealed interface Message {
         ContainerRef container();
     }
 
-    /** What the other one answers. */
+    /** A response from the secondary. */
     sealed interface Answered extends Message {}
 
     /**
-     * Said each second.
+     * The heartbeat, sent every second.
      *
-     * @param complete up to which time the other site has everything that waits for no bytes
-     * @param finding what has come of the other site's wish, if it has one
+     * @param complete the recovery point: the secondary has every earlier change, except late objects
+     * @param finding the result of the secondary's switchover request, if any
      */
     record Beat(ClusterId site, Role role, long epoch, Instant complete, Optional<Finding> finding,
             Optional<TimelineMarks> marks) implements Said {}
 
     /**
-     * Answers any {@link Beat} and {@link Offer}.
+     * The response to a {@link Beat} or an {@link Offer}, which describes the responding site.
      *
-     * @param wish for the writes, if somebody there has asked for them
-     * @param left objects that were left behind there
-     * @param readable fingerprints of the targets that are read there, by name
-     * @param level the format level there; absent from a site of format 23
-     * @param changes divergent metadata changes that are kept there; absent from a site of format 23
+     * @param wish its pending switchover request
+     * @param left the number of its divergent objects
+     * @param readable the fingerprints of the targets that it reads, by name
+     * @param level its format level; absent at format 23
+     * @param changes its divergent metadata changes; absent at format 23
      */
     record Heard(Role role, long epoch, Optional<Wish> wish, long left, Map<String, String> readable,
             Optional<Integer> level, Optional<DivergentChange.Count> changes,
             Optional<TimelineMarks> marks) implements Answered {}
 
-    /** @param number tells it from earlier ones */
+    /**
+     * The secondary's request to become primary.
+     *
+     * @param number distinguishes it from earlier requests
+     */
     record Wish(long number, Terms terms) {}
 
-    /** When the writes are wanted. */
+    /** Whether a switchover happens at once or after verification. */
     enum Terms {
         NOW, AFTER_COMPARISON
     }
 
     /**
-     * What has come of a wish for the writes after a comparison; neither proof nor refusal while that is under way.
+     * The result of the verification before a switchover. It has neither report nor refusal while that runs.
      *
-     * @param proof that the writes go over now
+     * @param proof the report that lets the switchover proceed
      */
     record Finding(long wish, Optional<VerificationReport> proof, Optional<String> refusal) {
         public static Finding underWay(long wish) {
@@ -133,16 +137,16 @@ public sealed interface Message {
     }
 
     /**
-     * What belongs to no container.
+     * The replicated state that belongs to no container.
      *
-     * @param as of which epoch and change this is; nothing older counts after it
-     * @param containers that the other site gets
-     * @param others that are there too; a container that is on neither list is gone
-     * @param patterns by which containers are chosen
-     * @param strict those in which no change may pass an earlier one
-     * @param targetKeys what bytes in targets are encrypted with, if both sites read any
+     * @param as its epoch and position; older messages are rejected afterwards
+     * @param containers the replicated containers
+     * @param others the primary's other containers; one on neither list was deleted
+     * @param patterns select the containers to replicate
+     * @param strict the buckets whose changes must stay in order
+     * @param targetKeys the encryption keys of targets, if both sites read any
      * @param identities IAM documents by account and ID; absent below format level 24
-     * @param bucketsOnly present if keys, limits and identities travel as {@link Settings}, and are empty here
+     * @param bucketsOnly present if keys, limits and identities are sent as {@link Settings}, and are empty here
      */
     record Accounts(Age as, List<SharedKey> keys, Map<String, Map<Limit, Long>> limits, List<ContainerEntry> containers,
             List<ContainerRef> others, List<String> patterns, List<String> strict,
@@ -154,7 +158,11 @@ public sealed interface Message {
         }
     }
 
-    /** @param position in the log of accounts and containers */
+    /**
+     * The version of an {@link Accounts} message.
+     *
+     * @param position the position in the log of accounts and containers
+     */
     record Age(long epoch, long position) {
         public boolean isBefore(Age other) {
             return epoch < other.epoch || epoch == other.epoch && position < other.position;
@@ -162,11 +170,11 @@ public sealed interface Message {
     }
 
     /**
-     * Answers {@link Accounts}.
+     * The response to {@link Accounts}.
      *
-     * @param problems what could not be done, by the name of a container
-     * @param kept names of containers that are gone at the site that has said this, and whose copy stays
-     * @param copies containers that are no longer sent, of which a copy stays
+     * @param problems the failures, by container name
+     * @param kept the names of containers that the primary has deleted and the secondary retains
+     * @param copies containers that are no longer replicated and that the secondary retains
      */
     record Adopted(Map<String, String> problems, List<String> kept, List<ContainerRef> copies) implements Answered {}
 
@@ -188,46 +196,54 @@ public sealed interface Message {
 
     record Settings(SettingsMessage body) implements Said, Answered {}
 
-    /** Asks where a container stands. */
+    /** Requests a container's replication state. */
     record Where(ContainerRef container) implements OfContainer {}
 
-    /** @param targets fingerprints of those in which the site that says this may remove something */
+    /**
+     * Asks the secondary to apply a section of changes.
+     *
+     * @param targets the fingerprints of the targets in which the primary may delete
+     */
     record Take(ContainerRef container, Section section, Set<String> targets) implements OfContainer {}
 
-    /** Both sites have written behind this position, and the one that says this has been chosen since. */
+    /** Asks the former primary to roll a container back to the position at which the sites diverged. */
     record GoBack(ContainerRef container, long position) implements OfContainer {}
 
-    /** Asks whether a stretch holds the same there. */
+    /** Asks the secondary to summarize the same range of slots, for comparison. */
     record Compare(ContainerRef container, Check check) implements OfContainer {}
 
-    /** @param there the same of the other site; another position says nothing */
+    /**
+     * The response to {@link Compare}.
+     *
+     * @param there the secondary's summary, which is comparable only at the same position
+     */
     record Compared(Check there) implements Answered {}
 
     /**
-     * Where a container stands.
+     * A container's replication state at the secondary.
      *
-     * @param late slots that wait for bytes, the first of them
-     * @param most bytes that a section may have
+     * @param late the first slots whose data has not arrived
+     * @param most the maximum bytes of a section
      */
     record Stands(Standing standing, List<LateSlot> late, int most) implements Answered {}
 
     /**
-     * The section has not been taken: the bytes of these versions have to come first.
+     * The section was not applied, because the data of these versions must be sent first.
      *
-     * @param streams how many {@link Pieces} may come at once; absent from releases that know only {@link Bytes}
+     * @param streams the maximum concurrent {@link Pieces}; absent from releases that know only {@link Bytes}
      */
     record Lacks(List<Lacking> versions, Optional<Integer> streams) implements Answered {}
 
     /** Asks which bytes a later section will lack, and changes nothing. The answer is {@link Lacks}. */
     record Preview(ContainerRef container, List<Item.Version> versions, Set<String> targets) implements OfContainer {}
 
-    /** Pieces that may overtake others, and may be repeated. Their bytes follow each other behind the CBOR. */
+    /** Pieces of object data, which may arrive out of order or twice. Their bytes follow the CBOR. */
     record Pieces(ContainerRef container, List<Part> parts, @JsonIgnore ByteBuffer bytes) implements OfContainer {
         /** Four blocks, which are checked as they are read. */
         public static final int MAX_BYTES = 1 << 20;
         /** Forty streams fill 1 Gbit/s at 250 ms. */
         public static final int BASE_STREAMS = Math.min(40, Lane.MAX_STREAMS);
-        /** The most that this node sends or receives at once. A large server's 160 fill 10 Gbit/s at 60 ms. */
+        /** The maximum concurrent streams of this node. A large server's 160 fill 10 Gbit/s at 60 ms. */
         public static final int STREAMS = Math.max(BASE_STREAMS, Lane.MAX_STREAMS * 5 / 8);
 
         public record Part(VersionId version, Piece piece, int length) {}
@@ -244,12 +260,15 @@ public sealed interface Message {
     /** Asks a site that cannot be dialled to poll for {@link Pieces}. */
     record StartFetching() implements Said {}
 
-    /** The section has not been taken: the site has the target of these versions, and cannot read them there now. */
+    /** The section was not applied, because the secondary cannot read these versions in their shared target now. */
     record Unreadable(List<Reason> versions) implements Answered {}
 
     record Reason(VersionId version, String reason) {}
 
-    /** What bytes in targets are encrypted with, for a site that cannot read them. A key may be younger than the last {@link Accounts}. */
+    /**
+     * The encryption keys of targets, for a secondary that cannot read them. A key may be newer than the last
+     * {@link Accounts}.
+     */
     record TargetKeys(String keys) implements Said {
         @Override
         public String toString() {
@@ -257,12 +276,19 @@ public sealed interface Message {
         }
     }
 
-    /** Where metachunks of an object are in a target that both sites read. The answer is {@link Here}, with how many there are. */
+    /**
+     * The locations of an object's metachunks in a target that both sites read. The response is {@link Here}, with
+     * their count.
+     */
     record Places(ContainerRef container, ObjectKey key, VersionId version, List<Metachunk> metachunks)
             implements
                 OfContainer {}
 
-    /** @param staged metachunks that are there, up to the first gap */
+    /**
+     * A version whose data the secondary needs.
+     *
+     * @param staged the metachunks that it has, up to the first gap
+     */
     record Lacking(VersionId version, int staged) {}
 
     /** A piece of an object that is not small. Its bytes travel behind the CBOR, see {@link MessageFormat}. */
@@ -271,18 +297,20 @@ public sealed interface Message {
                 OfContainer,
                 Answered {}
 
-    /** How much of the metachunk is there. */
+    /** An acknowledgement with a count: the bytes received of a metachunk, or the items processed. */
     record Here(long bytes) implements Answered {}
 
-    /** Offers the writes; everything has been sent, and nobody writes here any more. */
+    /** Offers the primary role to the secondary, after the sender has stopped writes and sent all changes. */
     record Offer(long epoch) implements Said {}
 
-    /** Asks for what a slot holds, which never came to the site that was chosen. */
+    /** Requests from the former primary a version whose data never reached the promoted site. */
     record Lend(ContainerRef container, ObjectKey key, VersionId slot,
             Optional<Integer> level) implements OfContainer {}
 
     /**
-     * @param version empty if the other site lacks it too
+     * The response to {@link Lend}.
+     *
+     * @param version empty if the former primary lacks it too
      * @param keys the account's keys, if the version is encrypted
      */
     record Lent(Optional<Item.Version> version, Optional<String> keys) implements Answered {
@@ -293,20 +321,24 @@ public sealed interface Message {
     }
 
     /**
-     * Asks for a piece of its bytes. The answer is {@link Bytes}.
+     * Requests a piece of a {@link Lent} version. The response is {@link Bytes}.
      *
-     * @param offset of the metachunk
-     * @param at where the piece begins in it
+     * @param offset the metachunk's offset in the object
+     * @param at the piece's offset in the metachunk
      */
     record LendBytes(ContainerRef container, Item.Version version, long offset, long at) implements OfContainer {}
 
-    /** Has the site that follows prove that it could take the writes, or asks for the result. */
+    /** Starts a failover drill at the secondary, or polls for its result. */
     record BeginDrill(long number) implements Said {}
 
-    /** @param certificate empty as long as the drill runs */
+    /**
+     * The response to {@link BeginDrill}.
+     *
+     * @param certificate the report, or empty while the drill runs
+     */
     record Drilled(Optional<DrillReport> certificate) implements Answered {}
 
-    /** Asks what was left behind at the other site. */
+    /** Requests a page of the secondary's divergent versions. */
     record ListLeft(DivergenceQuery wanted, Optional<DivergenceCursor> after) implements Said {}
 
     record LeftPage(DivergencePage page) implements Answered {}
@@ -319,29 +351,35 @@ public sealed interface Message {
     /** The primary has merged the locks of these changes, or an operator has resolved them. */
     record SettleChanges(ContainerRef container, List<Long> ids, DivergentChange.Scope scope) implements OfContainer {}
 
-    /** Asks for a piece of what was left behind, from a byte on. */
+    /** Requests a piece of a divergent version, from a byte offset. */
     record ReadLeft(ContainerRef container, ContainerName bucket, ObjectKey key, VersionId version, long from,
             Optional<Integer> level) implements Said {}
 
     /**
-     * @param keys for server-side encryption, with the first piece of an encrypted version
-     * @param settings of its bucket, with the empty piece at its end
+     * A piece of a divergent version.
+     *
+     * @param keys the server-side encryption keys, with the first piece of an encrypted version
+     * @param settings the bucket's settings, with the empty piece at the end
      */
     @SuppressWarnings("ArrayRecordComponent") // sent once, never compared
     record LeftPiece(ObjectHead head, Instant modified, byte[] bytes, Optional<String> keys,
             Optional<Section.Settings> settings) implements Answered {}
 
-    /** A person does not want these any more, or the writing site has {@code taken} them. */
+    /** Deletes divergent versions that an operator has dropped, or that the primary has recovered ({@code taken}). */
     record DropLeft(ContainerRef container, List<VersionId> versions, boolean taken) implements OfContainer {}
 
     /**
-     * Asks whether copies are whole that nobody changes any more. The answer may be about the first of them only.
+     * Asks the secondary to verify retained site replicas. The response may cover only the first few.
      *
-     * @param read bytes of the first one that were read before
+     * @param read the bytes of the first version that earlier calls verified
      */
     record LookAtCopies(ContainerRef container, List<CopyClaim> versions, long read) implements OfContainer {}
 
-    /** @param read bytes of the version behind these that were read so far */
+    /**
+     * The response to {@link LookAtCopies}.
+     *
+     * @param read the bytes of the next version that are verified so far
+     */
     record Copies(List<Copy> copies, long read) implements Answered {}
 
     record Failed(String reason) implements Answered {}

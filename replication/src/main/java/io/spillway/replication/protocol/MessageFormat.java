@@ -6,18 +6,18 @@ import java.util.Optional;
 import io.spillway.cluster.directory.command.Cbor;
 
 /**
- * A message as it travels: the length of its CBOR, that itself, and then the bytes of an object if there are any. These are neither
- * copied into the CBOR nor out of it.
+ * The wire format of a message: the CBOR's length, the CBOR, and then any object data, which stays outside the CBOR to
+ * avoid copying.
  */
 public final class MessageFormat {
     private static final ByteBuffer[] NOTHING = {};
 
     private MessageFormat() {}
 
-    /** A message with a number that its answer has too. */
+    /** A message with the number that matches a response to its request. */
     public record Numbered<M extends Message>(long number, M message) {}
 
-    /** Answers the parts that follow each other. */
+    /** Returns the buffers to send, in order. */
     public static ByteBuffer[] encode(Message message) {
         return encode(ByteBuffer.allocate(Integer.BYTES), message);
     }
@@ -44,7 +44,7 @@ public final class MessageFormat {
         });
     }
 
-    /** The same with a number before it, or nothing at all. */
+    /** Encodes a message prefixed with its number; an absent message has no bytes. */
     public static ByteBuffer[] encode(Optional<? extends Numbered<?>> message) {
         return message.map(there -> encode(ByteBuffer.allocate(Long.BYTES + Integer.BYTES).putLong(there.number()),
                 there.message())).orElse(NOTHING);

@@ -29,13 +29,15 @@ public sealed interface SettingsMessage {
     record Read(long epoch, String name, boolean consent) implements SettingsMessage {}
 
     /**
-     * @param ticket that changes must name, so that one that was held up cannot undo a later comparison
-     * @param kinds that the site could read, each as {@code KIND/}
+     * The digests of the secondary's settings.
+     *
+     * @param ticket must accompany changes, so that a delayed one cannot undo a later comparison
+     * @param kinds the kinds that the site could read, each as {@code KIND/}
      * @param base each entry's state when the sites last agreed
-     * @param baseEpoch in which the site last received settings; 0 for never
+     * @param baseEpoch the epoch in which the site last received settings; 0 for never
      * @param led whether it has been the primary since
-     * @param retained credentials that it received, and keeps although the consent has ended
-    * @param shredded the IDs of the encryption keys that it has destroyed
+     * @param retained credentials that it keeps although the consent has ended
+     * @param shredded the IDs of the encryption keys that it has destroyed
      */
     record Outline(long ticket, Set<String> kinds, Map<String, String> digests, Map<String, String> base,
             long baseEpoch,

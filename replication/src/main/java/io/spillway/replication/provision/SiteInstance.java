@@ -78,7 +78,7 @@ public final class SiteInstance implements AutoCloseable {
                 return new Size(type, (int) gigabytes);
             }
         } catch (IllegalArgumentException _) {
-            // Told below.
+            // The exception below reports it.
         }
         throw new ProvisioningException(
                 "--volume " + volume + " is not a valid disk size; write 10GB to 16TB, such as 200GB");
@@ -150,11 +150,11 @@ public final class SiteInstance implements AutoCloseable {
             }
             String last = last(machines, machine);
             if (last.startsWith("failed: ") || System.nanoTime() - end > 0) {
-                throw new ProvisioningException("site " + name + " does not join: " + refusal.get()
-                        + (last.isEmpty() ? "" : "\nIts machine said: " + last)
+                throw new ProvisioningException("site " + name + " could not be paired: " + refusal.get()
+                        + (last.isEmpty() ? "" : "\nConsole output: " + last)
                         + "\nRemove it, then launch it again: spillway site terminate " + name);
             }
-            progress.accept("the machine installs the package" + (last.isEmpty() ? "" : ": " + last));
+            progress.accept("the machine is installing the package" + (last.isEmpty() ? "" : ": " + last));
             TimeUnit.SECONDS.sleep(POLL_SECONDS);
         }
     }
@@ -175,10 +175,9 @@ public final class SiteInstance implements AutoCloseable {
                         + ", then launch it again");
             }
             if (System.nanoTime() - end > 0) {
-                throw new ProvisioningException("the instance " + machine.id() + " does not serve yet; run this command"
-                        + " again to go on waiting, which also removes the keys that were sent to it");
+                throw new ProvisioningException("the instance " + machine.id() + " is not serving yet; run this command again to keep waiting, which also removes the keys that were sent to it");
             }
-            progress.accept("the machine installs the package and restores" + (last.isEmpty() ? "" : ": " + last));
+            progress.accept("the machine is installing the package and restoring" + (last.isEmpty() ? "" : ": " + last));
             TimeUnit.SECONDS.sleep(POLL_SECONDS);
             last = last(machines, machine);
         }
@@ -223,7 +222,7 @@ public final class SiteInstance implements AutoCloseable {
         machines.close();
     }
 
-    /** The machine once it runs and has an address. */
+    /** Waits until the instance runs and has an address, starting it if it is stopped. */
     private Machine awaitRunning() throws CloudException, ProvisioningException, InterruptedException {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (System.nanoTime() - end < 0) {
@@ -238,11 +237,10 @@ public final class SiteInstance implements AutoCloseable {
             TimeUnit.SECONDS.sleep(POLL_SECONDS);
         }
         throw new ProvisioningException(
-                "the machine does not start; look at it in the cloud's own console, and then run"
-                        + " this command again");
+                "the machine did not start; check it in the provider's console, then run this command again");
     }
 
-    /** The last thing that the machine said. It only explains, so it may be missing: not all keys may read it. */
+    /** Returns the last line of console output, or an empty string, since not all credentials may read it. */
     private static String last(RentedMachines machines, Machine machine) {
         try {
             String said = machines.said(machine);
@@ -256,7 +254,7 @@ public final class SiteInstance implements AutoCloseable {
         return "http://" + machine.address().orElseThrow() + ":" + PORT;
     }
 
-    /** It stands in the machine's user data, and opens nothing once it was used. */
+    /** Generates a pairing token. It is stored in the instance's user data, but is valid only once. */
     private static String invitation() {
         byte[] random = new byte[20];
         new SecureRandom().nextBytes(random);
@@ -279,7 +277,7 @@ public final class SiteInstance implements AutoCloseable {
         } catch (IOException | URISyntaxException e) {
             throw new ProvisioningException("the libraries for " + provider + " cannot be read: " + e.getMessage());
         }
-        // It stays open until the process ends, as the command does.
+        // The class loader stays open until the command's process exits.
         @SuppressWarnings("resource")
         ClassLoader loader = new URLClassLoader(jars.toArray(URL[]::new), RentedMachines.class.getClassLoader());
         return ServiceLoader.load(RentedMachines.Cloud.class, loader).stream().map(ServiceLoader.Provider::get)

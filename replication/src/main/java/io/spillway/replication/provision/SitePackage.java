@@ -37,7 +37,7 @@ final class SitePackage {
         return made;
     }
 
-    /** By the name that the build gives its packages; one that was packed here is for this very machine. */
+    /** Returns the CPU architecture from the package's name; a package made on this machine has this machine's. */
     static String processor(Path archive) {
         String name = String.valueOf(archive.getFileName());
         String processor = name.contains("-linux-")

@@ -104,7 +104,7 @@ final class AccountTables {
         }
     }
 
-    /** Without the time of creation, which is each site's own. */
+    /** Access keys are compared without their creation time, which differs between the sites. */
     private record Keys(SealedAccessKeys keys) implements StateTable {
         @Override
         public StateKind kind() {

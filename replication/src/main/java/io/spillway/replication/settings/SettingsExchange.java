@@ -33,9 +33,9 @@ import org.slf4j.LoggerFactory;
 
 import static io.spillway.replication.settings.SettingsMerge.ABSENT;
 
-/** One comparison, and the sending that follows from it. */
+/** One comparison of both sites' settings, and the transfer of the differences. */
 final class SettingsExchange {
-    /** Fits a log entry. */
+    /** This many differences fit in a log entry. */
     static final int MAX_REPORTED = 100;
     static final String CONFIGURATION = "configuration/";
     static final String EXEMPTIONS = "exemptions-due";
@@ -206,7 +206,7 @@ final class SettingsExchange {
                     true));
         }
         return Optional.of(overridden(name,
-                theirs(name).equals(ABSENT) ? "the secondary does without it" : "the secondary has its own"))
+                theirs(name).equals(ABSENT) ? "the secondary has removed it" : "the secondary has its own"))
                 .filter(_ -> !ours(name).equals(ABSENT));
     }
 
@@ -283,7 +283,7 @@ final class SettingsExchange {
         return written.refused();
     }
 
-    /** The reverse of {@link #send}. */
+    /** Fetches the first of these entries from the secondary, removes them from the list, and returns the refusals. */
     private List<SettingDifference> take(List<String> names) throws IOException, ObjectStoreException {
         List<Value> values = ask(new SettingsMessage.Fetch(batch(names)), Values.class).values();
         names.subList(0, values.size()).clear();

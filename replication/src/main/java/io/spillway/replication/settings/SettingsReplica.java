@@ -57,7 +57,7 @@ public final class SettingsReplica {
     private final NamespaceName namespace;
     private final SyncRecord record;
     private final Supplier<Predicate<AccountName>> sharedBefore;
-    /** By {@code KIND/}, in the order of the catalogue. */
+    /** The tables by {@code KIND/}, in catalogue order. */
     private final Map<String, StateTable> tables = new LinkedHashMap<>();
     /** Digests are keyed, because backups hold them and some secrets can be guessed. */
     private final SecretKeySpec key;
@@ -92,7 +92,7 @@ public final class SettingsReplica {
         return name.substring(name.indexOf('/') + 1);
     }
 
-    /** The account of a mirrored entry; of others, a name that is qualified by their namespace. */
+    /** Returns the account of a mirrored entry, or the namespace-qualified name of any other. */
     static String ownerOf(String name) {
         return idOf(name).split("/", 2)[0];
     }
@@ -110,7 +110,7 @@ public final class SettingsReplica {
                 .map(table -> table.outline(namespace).keySet()).orElse(Set.of());
     }
 
-    /** The kinds that travel, each as {@code KIND/}. */
+    /** Returns the replicated kinds, each as {@code KIND/}. */
     List<String> kinds() {
         return tables.keySet().stream()
                 .filter(kind -> table(kind).kind().site() != StateKind.Site.WITH_CONSENT || hasConsent()).toList();
@@ -173,7 +173,7 @@ public final class SettingsReplica {
         }
     }
 
-    /** A kind that cannot be read is left out, so that it holds up no other. */
+    /** Returns the digests of all entries. An unreadable kind is omitted, so that it does not block the others. */
     Outline outline() {
         Set<String> kinds = new HashSet<>();
         Map<String, String> digests = new TreeMap<>();
@@ -307,7 +307,7 @@ public final class SettingsReplica {
         record.put(SyncRecord.BASE + name, Optional.of(base).filter(_ -> !base.equals(ABSENT)));
     }
 
-    /** The consent has ended. Credentials that were given at this site stay. */
+    /** Deletes the received credentials after the consent has ended. Credentials entered at this site stay. */
     private void forgetCredentials() throws ObjectStoreException {
         for (String name : received()) {
             if (table(name).kind().site() == StateKind.Site.WITH_CONSENT && SettingsMerge.matches(
@@ -330,12 +330,14 @@ public final class SettingsReplica {
         record.put(REPORT, Optional.of(Cbor.text(new SettingsMessage.Report(0, report.differences()))));
     }
 
-    /** As of the last comparison, which outlasts the primary; empty if there was none. */
+    /**
+     * Returns the differences of the last comparison, if any. They are stored, so they survive the loss of the primary.
+     */
     Optional<List<SettingDifference>> differences() {
         return record.find(REPORT).map(text -> Cbor.parse(text, SettingsMessage.Report.class).differences());
     }
 
-    /** What would not work after a promotion of this site. */
+    /** Returns the problems that the settings would cause after a promotion of this site. */
     public List<String> drill() {
         return tables.values().stream().flatMap(table -> table.drill(namespace).stream()).toList();
     }

@@ -22,7 +22,7 @@ import io.spillway.replication.status.SettingDifference;
  * primary had not sent, and hands the base over.
  */
 public final class SettingsSync {
-    /** Sends the counters, and notices what the secondary has changed for itself. */
+    /** A periodic comparison sends the counters, and detects the secondary's local changes. */
     private static final Duration PERIOD = Duration.ofSeconds(30);
     private static final Duration RETRY = Duration.ofSeconds(10);
 
@@ -51,7 +51,7 @@ public final class SettingsSync {
         levelThere = level;
     }
 
-    /** Whether both sites have the format level. */
+    /** Returns whether both sites are at format level 25 or later, which replicates settings. */
     public boolean isActive() {
         return local.isSupported() && levelThere >= FormatLevel.V25.number();
     }
@@ -69,7 +69,7 @@ public final class SettingsSync {
         return unfinished.isPresent();
     }
 
-    /** Blocking ones first. */
+    /** Returns the settings that differ between the sites, blocking ones first. */
     public List<SettingDifference> differences() {
         return local.differences().orElse(withheld);
     }

@@ -35,7 +35,7 @@ public final class TargetClaims {
     private final SettingsReplica settings;
     private final SyncRecord record;
     private final Semaphore wake = new Semaphore(0);
-    /** By target, since the last promotion. */
+    /** The warnings and failures by target, since the last promotion. */
     private final Map<String, List<String>> results = new ConcurrentSkipListMap<>();
 
     public TargetClaims(SiteContext site, SettingsReplica settings) {
@@ -44,7 +44,7 @@ public final class TargetClaims {
         this.record = settings.record();
     }
 
-    /** Call it before this site becomes the primary of an epoch. */
+    /** Records a claim on each target. Call it before this site becomes the primary of an epoch. */
     public void promoting(long epoch) throws ObjectStoreException {
         if (settings.isSupported()) {
             results.clear();

@@ -4,6 +4,6 @@ package io.spillway.replication.site;
 public interface AlarmSink {
     void raise(String subject, String message);
 
-    /** All is well again; or was all the time. */
+    /** Clears an alarm; does nothing if it is not raised. */
     void clear(String subject);
 }

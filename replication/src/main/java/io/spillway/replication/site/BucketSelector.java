@@ -7,7 +7,7 @@ import io.spillway.cluster.api.name.ContainerName;
 public interface BucketSelector {
     boolean isChosen(String site, AccountName account, ContainerName bucket);
 
-    /** Whether no change of it may pass an earlier one, as with {@code site replicate}. */
+    /** Returns whether the bucket's changes must be replicated strictly in order. */
     default boolean isStrict(String site, AccountName account, ContainerName bucket) {
         return false;
     }

@@ -7,9 +7,9 @@ import io.spillway.replication.SitePair;
 /** Sends a call from the peer site to the local leader. */
 public interface LeaderRelay {
     /**
-     * Has {@link SitePair#answerForOther} answer there.
+     * Runs {@link SitePair#answerForOther} on the leader.
      *
-     * @throws IOException if no answer came; a call that is made again does no harm
+     * @throws IOException if no response arrived; retrying is safe
      */
     byte[] ask(byte[] call) throws IOException;
 }

@@ -12,10 +12,10 @@ import io.spillway.cluster.api.state.StateTable;
 import io.spillway.cluster.registry.RowTable;
 
 /**
- * What this site has besides accounts and buckets.
+ * This site's replicated state other than accounts and buckets.
  *
- * @param tables of the kinds whose owners are other modules
- * @param features that the configuration turns on and that clients rely on, by their keys
+ * @param tables the tables of kinds that other modules own
+ * @param features the configuration keys of enabled features that clients rely on
  */
 public record LocalSettings(List<StateTable> tables, Set<String> features, TakeOver targets) {
     public static final LocalSettings NONE = new LocalSettings(List.of(), Set.of(), (_, _) -> List.of());

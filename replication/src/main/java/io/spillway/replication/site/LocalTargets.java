@@ -12,28 +12,31 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 
-/** The targets of this site. What both sites can read goes from one to the other as a pointer. */
+/** This site's targets. An object in a target that both sites can read is replicated as a pointer. */
 public interface LocalTargets {
     /** Whether the namespace has a target, shared or not. */
     default boolean hasAny() {
         return !fingerprints().isEmpty();
     }
 
-    /** What each target is, by its name, except those that only came from the other site: sharing is the operator's choice. */
+    /**
+     * Returns each target's fingerprint by name. Targets that were only received from the peer are omitted, because
+     * sharing is the operator's choice.
+     */
     Map<String, String> fingerprints();
 
-    /** Names of those that are the other site's, and are only read from here. */
+    /** Returns the names of the targets that the peer owns, which are read-only here. */
     List<String> readOnly();
 
-    /** Finds out soon which targets are whose: the other site may have taken some over. */
+    /** Schedules a check of target ownership, since the peer may have taken some over. */
     void lookAgain();
 
-    /** Reads for the appliance's own work. */
+    /** Returns the reader of remote chunks for background work. */
     RemoteChunks chunks();
 
     /**
-     * What these accounts' bytes in targets are encrypted with, and which keys were ever destroyed, of whatever account. It is secret, and
-     * equal as long as nothing changes.
+     * Exports the keys that encrypt these accounts' data in targets, and the IDs of all destroyed keys. The text is
+     * secret, and stays equal while nothing changes.
      */
     String keys(Set<AccountName> accounts) throws IOException;
 
@@ -44,9 +47,9 @@ public interface LocalTargets {
     boolean lacksKey(String id);
 
     /**
-     * Has the other site's {@link #keys} besides its own.
+     * Imports the peer's {@link #keys} in addition to the local ones.
      *
-     * @param shared accounts of which that site decides: what was destroyed of them there is destroyed here
+     * @param shared the accounts that the peer controls: keys that it destroyed are destroyed here too
      */
     void takeKeys(String keys, Predicate<AccountName> shared) throws IOException;
 

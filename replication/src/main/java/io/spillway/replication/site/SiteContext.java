@@ -26,8 +26,8 @@ import io.spillway.cluster.registry.SealedSites.Site;
 /**
  * The local services that replication uses.
  *
- * @param reader the store's reads for the appliance's own work
- * @param choice of buckets by policies
+ * @param reader reads objects for background work
+ * @param choice selects buckets by policy
  * @param rpo the lag above which an alarm is raised
  * @param leader forwards calls while this node is a follower
  */
@@ -55,7 +55,7 @@ public record SiteContext(ClusterNode node, ObjectReader reader, SealedSites sit
                 .isPresent();
     }
 
-    /** Whether the other site gets a bucket: since an operator has named it, or its policy does. */
+    /** Returns whether a bucket is selected for replication, by an operator's pattern or by its policy. */
     public boolean isChosen(Site site, List<String> patterns, ContainerEntry container) {
         return patterns.stream().anyMatch(pattern -> matches(pattern, container.name().local()))
                 || choice.isChosen(site.name(), container.account(), container.name());
@@ -71,7 +71,7 @@ public record SiteContext(ClusterNode node, ObjectReader reader, SealedSites sit
         return text;
     }
 
-    /** {@code *} is any text, as in a shell. Each part counts where it comes first, so that no pattern takes long. */
+    /** Matches a shell-style pattern in which {@code *} is any text. It never backtracks, so no pattern is slow. */
     public static boolean matches(String pattern, String name) {
         String[] parts = pattern.split("\\*", -1);
         String last = parts[parts.length - 1];

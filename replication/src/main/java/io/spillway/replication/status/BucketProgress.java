@@ -5,10 +5,10 @@ import java.util.List;
 /**
  * A bucket's replication progress.
  *
- * @param lagMillis how old the first change is that is not there; 0 without any
- * @param whole whether all that it holds has been listed once
+ * @param lagMillis the age of the oldest unreplicated change, or 0
+ * @param whole whether the initial sync has listed all its objects
  */
 public record BucketProgress(boolean whole, long lagMillis, long late, List<LateObject> lateObjects) {
-    /** Of a bucket that the other site is about to get. */
+    /** The progress of a bucket whose replication is about to start. */
     public static final BucketProgress BEGINS = new BucketProgress(/* whole= */ false, 0, 0, List.of());
 }

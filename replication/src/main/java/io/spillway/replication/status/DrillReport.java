@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 /**
  * The result of a failover drill at the secondary.
  *
- * @param complete up to which time it had everything but what was late
+ * @param complete its recovery point, which excludes late objects
  * @param took how long the drill took
- * @param keys access keys that clients could use
+ * @param keys the number of access keys that clients could use
  * @param problems with settings, targets and missing buckets; a site below format level 25 sends none
  * @param ungoverned replicated buckets without a policy there
  */

@@ -13,7 +13,7 @@ public record MissingBuckets(List<String> refused, List<String> damaged) {
     public Stream<String> problems() {
         return Stream.concat(
                 refused.stream().map(name -> "the secondary does not accept bucket " + name
-                        + ", so a failover would lose it; spillway site status at the primary tells why"),
+                        + ", so a failover would lose it; spillway site status at the primary shows why"),
                 damaged.stream().map(name -> "bucket " + name + " is damaged at the primary, so the secondary has at"
                         + " most a read-only copy; spillway status at the primary names the remedy"));
     }

@@ -10,11 +10,11 @@ import io.spillway.cluster.registry.SealedSites.Site;
 /**
  * The state of a site pair.
  *
- * @param heard when the other site was heard of last
- * @param complete up to which time nothing is missing at the site that follows, but for what is late
+ * @param heard the time of the last contact with the peer
+ * @param complete the secondary's recovery point, which excludes late objects
  * @param alone buckets that only this site has
- * @param kept buckets that are no longer replicated and whose copy stays as it is; also those that are deleted here altogether
- * @param problem why nothing goes on now
+ * @param kept buckets that are no longer replicated, or deleted here, and whose site replica is retained
+ * @param problem why replication is stalled
  * @param refused selected buckets that the secondary does not accept
  */
 public record PairStatus(Site site, Optional<Instant> heard, Instant complete, Map<String, BucketProgress> buckets,

@@ -5,9 +5,9 @@ import java.time.Duration;
 /**
  * The replication lag, for metrics.
  *
- * @param behind how much time the site that follows lacks
- * @param late objects whose bytes are missing there, as far as they are known
+ * @param behind the age of the secondary's recovery point
+ * @param late the known objects whose data the secondary lacks
  * @param left divergent objects and metadata changes; at the primary, those of both sites
- * @param settings that a failover would lose
+ * @param settings the settings that a failover would lose
  */
 public record ReplicationLag(Duration behind, long late, long left, long settings) {}

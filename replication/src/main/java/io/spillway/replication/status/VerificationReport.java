@@ -10,26 +10,26 @@ import java.util.List;
  */
 public record VerificationReport(Instant at, String site, List<OfBucket> buckets, List<String> others) {
     /**
-     * What was compared of a bucket.
+     * The result for one bucket.
      *
-     * @param position the change up to which both had everything
-     * @param slots versions and delete markers
-     * @param mended stretches of a thousand slots that differed, and were sent again
-     * @param late objects whose bytes are missing there
+     * @param position the change at which both sites were compared
+     * @param slots the number of versions and delete markers
+     * @param mended the ranges of a thousand slots that differed and were resent
+     * @param late the objects whose data the secondary lacks
      */
     public record OfBucket(String name, long position, long slots, long bytes, long mended, long late) {}
 
-    /** Stretches that differed, and were sent again. */
+    /** Returns the number of ranges that differed and were resent. */
     public long mended() {
         return buckets.stream().mapToLong(OfBucket::mended).sum();
     }
 
-    /** Whether both have the same buckets, too. */
+    /** Returns whether verification passed and both sites also have the same buckets. */
     public boolean equal() {
         return holds() && others.isEmpty();
     }
 
-    /** Whether nothing differs now in the buckets of this site and nothing is missing. */
+    /** Returns whether the secondary now has every object of the compared buckets. */
     public boolean holds() {
         return buckets.stream().allMatch(bucket -> bucket.late() == 0);
     }

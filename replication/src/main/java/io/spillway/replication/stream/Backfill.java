@@ -32,10 +32,10 @@ final class Backfill {
     private final ChangeReceiver receiver;
     private final Link link;
     private final Duration pause;
-    /** Containers that lack something, and when they are tried next. */
+    /** The containers with missing objects, each with the time of its next attempt. */
     private final Map<ContainerRef, Instant> lacking = new ConcurrentHashMap<>();
 
-    /** @param pause between two tries: what the other site cannot read now, it may read later */
+    /** @param pause the delay between attempts; the peer may be able to read an object later */
     Backfill(SiteContext site, ChangeReceiver receiver, Link link, Duration pause) {
         this.site = site;
         this.stream = site.directory().stream();
@@ -44,7 +44,7 @@ final class Backfill {
         this.pause = pause;
     }
 
-    /** Looks whether a container lacks anything, as its role may have changed. */
+    /** Checks whether a container has missing objects, after a possible role change. */
     void look(ContainerRef container) {
         try {
             if (stream.isWriting(container) && stream.standing(container).late() > 0) {
@@ -53,8 +53,8 @@ final class Backfill {
                 lacking.remove(container);
             }
         } catch (ObjectStoreException e) {
-            // Whoever sends it says so to people.
-            LOG.debug("it is not known whether container {} lacks anything", container, e);
+            // The container's sender reports the failure.
+            LOG.debug("cannot check bucket {} for missing objects", container, e);
         }
     }
 
@@ -63,7 +63,10 @@ final class Backfill {
                 .toList();
     }
 
-    /** Fetches what a container lacks, as far as the other site has it. That one follows the container up to its last change. */
+    /**
+     * Fetches those missing objects of a container that the peer has. The peer must have applied the container's last
+     * change.
+     */
     void fetch(ContainerRef container, Instant now) throws IOException, ObjectStoreException {
         if (lacking.containsKey(container)) {
             lacking.put(container, now.plus(pause));
@@ -95,13 +98,13 @@ final class Backfill {
         if (ask(wanted) instanceof Message.Bytes bytes) {
             return bytes;
         }
-        throw new IOException("the other site does not send what is missing here");
+        throw new IOException("the other site did not send the missing object data");
     }
 
     private Message.Answered ask(Message.Said said) throws IOException {
         Message.Answered answer = link.say(said);
         if (answer instanceof Message.Failed(String reason)) {
-            throw new IOException("what is missing here does not come from the other site: " + reason);
+            throw new IOException("missing objects cannot be fetched from the other site: " + reason);
         }
         return answer;
     }

@@ -51,7 +51,6 @@ import org.slf4j.LoggerFactory;
 
 /** Applies the primary's account and container changes at the secondary. */
 public final class ChangeReceiver {
-    /** Late slots told with each answer. */
     private static final int LATE = 100;
     private static final Logger LOG = LoggerFactory.getLogger(ChangeReceiver.class);
 
@@ -60,7 +59,7 @@ public final class ChangeReceiver {
     private final ArrivingChunks chunks;
     private final PieceReceiver pieces;
     private final SealedAccessKeys keys;
-    /** Whether the other site sends a container, as far as its file knows it too: it is not read each time. */
+    /** Caches whether the primary replicates each container, once that is recorded in the container's file. */
     private final Map<ContainerRef, Boolean> sent = new ConcurrentHashMap<>();
     private final PointerVerifier proofs;
     private final LocalTargets local;
@@ -88,11 +87,14 @@ public final class ChangeReceiver {
         Message.Answered run() throws ObjectStoreException;
     }
 
-    /** The other site may speak of a container before this one has made it. Its file would seem to be lost. */
+    /**
+     * Runs a request if its container is replicated here. The primary may name one that is not created yet, whose file
+     * would look lost.
+     */
     private Message.Answered in(ContainerRef container, Work work) {
         try {
             if (!isHere(container)) {
-                return new Message.Failed("the bucket has not been made there yet");
+                return new Message.Failed("the bucket has not been created at the secondary yet");
             }
             return isShared(container)
                     ? work.run()
@@ -102,12 +104,12 @@ public final class ChangeReceiver {
         }
     }
 
-    /** Whether a container may change here by what the other site sends. */
+    /** Returns whether a container accepts replicated changes here. */
     public boolean isShared(ContainerRef container) throws ObjectStoreException {
         return !stream.isWriting(container);
     }
 
-    /** Accounts of which the other site decides over something here. */
+    /** Returns the accounts that have a bucket replicated from the peer. */
     public Set<AccountName> sharedAccounts() {
         return accounts().stream()
                 .filter(account -> directory.containersOf(account).stream()
@@ -115,7 +117,7 @@ public final class ChangeReceiver {
                 .collect(Collectors.toCollection(HashSet::new));
     }
 
-    /** One that is just being made comes from the other site. */
+    /** Returns whether clients write to the container here. One that is still being created counts as the peer's. */
     private boolean isOwn(ContainerRef container) {
         try {
             return stream.isWriting(container);
@@ -138,7 +140,11 @@ public final class ChangeReceiver {
         return new Message.Failed(String.valueOf(e.getMessage()));
     }
 
-    /** @param targets fingerprints of those in which the other site may remove something */
+    /**
+     * Applies a section, or reports the data that must come first.
+     *
+     * @param targets the fingerprints of the targets in which the primary may delete
+     */
     public Message.Answered take(ContainerRef container, Section section, Set<String> targets) {
         return in(container, () -> {
             List<Message.Reason> keyless = section.items().stream().flatMap(item -> missingKey(item).stream()).toList();
@@ -206,7 +212,7 @@ public final class ChangeReceiver {
                                 + id + ".key in the primary's data directory and restart it"));
     }
 
-    /** The first metachunk of a version, if that is here. */
+    /** Returns the first metachunk of a version, if this site has the version. */
     private Optional<Metachunk> held(ContainerRef container, Item.Version version) throws ObjectStoreException {
         return directory.kept(container, version.key(), version.version()).isPresent()
                 || version.origin().isPresent()
@@ -215,7 +221,10 @@ public final class ChangeReceiver {
                                 : Optional.empty();
     }
 
-    /** What the other site keeps on its disks is kept here too, if it could remove what this one reads from a target. */
+    /**
+     * Returns false for data in a target where the primary may delete. If the primary stores that object locally, this
+     * site needs its bytes too.
+     */
     private static boolean stays(Metachunk held, Set<String> targets) {
         return !(held.location() instanceof Location.Remote(RemoteCopy copy)
                 && Stream.of(copy.fingerprint().split("\\+", -1)).anyMatch(targets::contains));
@@ -231,12 +240,12 @@ public final class ChangeReceiver {
                 .toList();
     }
 
-    /** Notes where metachunks are in a target, behind those that are known of the version. */
+    /** Stages the target locations of a version's next metachunks. */
     public Message.Answered take(Message.Places places) {
         return in(places.container(), () -> {
             if (!places.metachunks().stream().allMatch(place -> place.location() instanceof Location.Remote)) {
-                // They would be taken for bytes on this site's volumes.
-                return new Message.Failed("only places in a target can be told");
+                // Local locations would be mistaken for data on this site's volumes.
+                return new Message.Failed("only locations in a target can be replicated");
             }
             Arrival arrival = stream.arrival(places.container(), places.version());
             if (!arrival.begun()) {
@@ -276,12 +285,12 @@ public final class ChangeReceiver {
         });
     }
 
-    /** Whoever has the bytes of a version that this site lacks. */
+    /** Supplies the data of a version that this site lacks. */
     interface Lender {
         Message.Bytes lend(Message.LendBytes wanted) throws IOException;
     }
 
-    /** Takes over a version that a container waits for which clients write to here. */
+    /** Stores a missing version in a container for which this site is primary. */
     void take(ContainerRef container, Item.Version version, Lender lender) throws IOException, ObjectStoreException {
         if (missingKey(version).isPresent()) {
             // It stays late, because only a backfill brings keys from the former primary.
@@ -303,7 +312,7 @@ public final class ChangeReceiver {
         arrived.forEach(each -> chunks.taken(container, each.write()));
     }
 
-    /** Answers where the next one begins. */
+    /** Fetches one metachunk, and returns the offset of the next. */
     private long takeMetachunk(ContainerRef container, Item.Version version, long offset, Lender lender)
             throws IOException {
         long at = 0;
@@ -361,18 +370,17 @@ public final class ChangeReceiver {
                 chunks.forget(container.ref()::equals);
                 problem(directory.adoptContainer(container)).ifPresent(problem -> problems.put(name,
                         kept.contains(name)
-                                ? "the other site keeps the copy of a deleted bucket of this name; to have this one"
-                                        + " replicated, make it again under another name"
+                                ? "the other site keeps the copy of a deleted bucket of this name; to replicate this one, create it again under another name"
                                 : problem));
             } else if (isOwn(container.ref()) && !keepsCopy(container.ref())) {
                 problems.put(name,
-                        "the other site has a bucket of this name itself, which was never replicated; to have this"
-                                + " one replicated, make it again under another name");
+                        "the other site has a bucket of this name itself, which was never replicated; to replicate this one, create it again under another name");
             }
         }
         sent.keySet().retainAll(there(accounts));
         for (ContainerEntry container : accounts.containers()) {
-            // It takes no changes as long as it keeps its copy, so the other site has to say this again.
+            // A replica that is still retained accepts no changes, so report the failure to make the primary announce
+            // it again.
             settle(container.ref(), /* isSent= */ true)
                     .ifPresent(problem -> problems.putIfAbsent(container.name().value(), problem));
         }
@@ -412,7 +420,7 @@ public final class ChangeReceiver {
         };
     }
 
-    /** A bucket goes when it is gone at the other site and everything in it is; until then this is tried again. */
+    /** Deletes the buckets that the primary has deleted, once they are empty. Each announcement retries. */
     private void remove(Message.Accounts accounts, Map<String, String> problems, List<String> kept) {
         Set<ContainerRef> there = there(accounts);
         for (AccountName account : accounts()) {
@@ -430,7 +438,7 @@ public final class ChangeReceiver {
         }
     }
 
-    /** Removes a bucket, unless a person has to decide over something in it. Answers why it is still there. */
+    /** Deletes a bucket unless it has divergent writes, and returns why it remains. */
     private Optional<String> problem(ContainerEntry container) {
         long left;
         try {
@@ -460,7 +468,10 @@ public final class ChangeReceiver {
         return there;
     }
 
-    /** What the other site does not send stays here as it is, until it sends it again. */
+    /**
+     * Retains a replica unchanged while the primary does not replicate its bucket, and releases it when replication
+     * resumes.
+     */
     private Optional<String> settle(ContainerRef container, boolean isSent) {
         if (Boolean.valueOf(isSent).equals(sent.get(container)) || !isHere(container)) {
             return Optional.empty();
@@ -471,7 +482,7 @@ public final class ChangeReceiver {
                 stream.endCopy(container, ChangeSender.FOLLOWER);
             } else if (!isSent && !kept) {
                 if (stream.isWriting(container)) {
-                    // It is this site's own, for now.
+                    // Clients write to this bucket here, so it is not a replica.
                     return Optional.empty();
                 }
                 stream.keepCopy(container, ChangeSender.FOLLOWER);
@@ -479,7 +490,7 @@ public final class ChangeReceiver {
             sent.put(container, isSent);
             return Optional.empty();
         } catch (ObjectStoreException e) {
-            LOG.warn("bucket {} does not hear yet whether it is replicated", container, e);
+            LOG.warn("the replication state of bucket {} could not be updated", container, e);
             return Optional.of(String.valueOf(e.getMessage()));
         }
     }

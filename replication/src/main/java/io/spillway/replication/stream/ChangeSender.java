@@ -35,15 +35,15 @@ import io.spillway.replication.status.VerificationReport.OfBucket;
 
 /** Sends a container's changes to the secondary: object data first, then the change batch that refers to it. */
 public final class ChangeSender {
-    /** What the other site follows the change logs as. */
+    /** The name under which the peer site follows the change logs. */
     public static final String FOLLOWER = Section.SITE;
-    /** No key of more than one character is before it. */
+    /** No key of more than one character sorts before this one. */
     private static final String LOWEST = "\u0001";
-    /** Of one object: each time, it was overwritten meanwhile. */
+    /** An object that is overwritten during this many transfers is marked late. */
     private static final int TRIES = 5;
-    /** Slots that are compared at a time; they fit a few sections if they differ. */
+    /** If this many slots differ, they fit in a few sections. */
     private static final int COMPARED = 1_000;
-    /** Until both are seen at the same position, while clients write. */
+    /** Bounds the attempts to catch both sites at the same position while clients write. */
     private static final int LOOKS = 1_000;
 
     private final SiteDirectory directory;
@@ -53,23 +53,23 @@ public final class ChangeSender {
     private final Predicate<ContainerRef> strict;
     private final SharedTargets shared;
     private final Map<ContainerRef, Progress> progress = new ConcurrentHashMap<>();
-    /** Where the last list of a container ended; empty at its end. */
+    /** Where each container's last listing ended; empty at the container's end. */
     private final Map<ContainerRef, Optional<Mark>> listed = new ConcurrentHashMap<>();
-    /** Containers that the other site is known to have started from nothing, and has not had whole since. */
+    /** The containers whose initial sync started from nothing and is not complete yet. */
     private final Set<ContainerRef> firstSyncs = ConcurrentHashMap.newKeySet();
-    /** The targets that this site had when it knew of all remote objects of a container that the other one reads. */
+    /** This site's targets at the time when each container's remote references were last compared with the peer's. */
     private final Map<ContainerRef, Set<String>> compared = new ConcurrentHashMap<>();
     private final ObjectUploader transfers;
 
     /**
-     * How long things are waited for.
+     * The timeouts of replication.
      *
-     * @param bytes until a section goes without them, so that one large object does not hold up the rest
-     * @param late until what could not be sent is tried again
-     * @param silence after which a site does not answer any more
-     * @param turn until a container that has more to send lets others go first
-     * @param answer until a call to the other site is given up
-     * @param large bytes of an object that may take long, and then holds up no smaller one
+     * @param bytes until a section is sent without an object's data, so that a large object does not block the rest
+     * @param late until a failed object is retried
+     * @param silence until the peer counts as unreachable
+     * @param turn until a container with more to send yields to others
+     * @param answer until a call to the peer fails
+     * @param large the size in bytes from which an object is sent separately, so that it blocks no smaller one
      */
     public record Timeouts(Duration bytes, Duration late, Duration silence, Duration turn, Duration answer,
             long large) {
@@ -78,11 +78,11 @@ public final class ChangeSender {
     }
 
     /**
-     * What the other site has of a container.
+     * A container's replication state at the peer.
      *
-     * @param late slots that it waits for, the first of them
-     * @param lateSince when they were tried last
-     * @param most bytes that a section may have
+     * @param late the first slots whose data it lacks
+     * @param lateSince when they were last tried
+     * @param most the maximum bytes of a section
      */
     record Progress(Standing there, List<LateSlot> late, Instant lateSince, int most) {
         boolean isWhole() {
@@ -92,17 +92,20 @@ public final class ChangeSender {
 
     /** Which targets this site and the other one have. */
     interface SharedTargets {
-        /** Fingerprints of this site's. */
+        /** Returns the fingerprints of this site's targets. */
         Set<String> here();
 
-        /** The same of those that both read, by name; empty as long as the other site has not said. */
+        /**
+         * Returns the fingerprints of the targets that both sites read, by name; empty until the peer has reported its
+         * own.
+         */
         Optional<Map<String, String>> both();
 
         /** Sends the account keys for shared targets and for server-side encryption. */
         void tellKeys() throws IOException;
     }
 
-    /** The format level of the other site, as it said last. */
+    /** The format level that the peer last reported. */
     private volatile int levelThere = FormatLevel.BASE.number();
 
     /**
@@ -138,16 +141,16 @@ public final class ChangeSender {
     }
 
     /**
-     * Sends what waits in a container, as far as that does not take long. One thread at a time for each. What clients write
-     * meanwhile waits for the next turn: so it travels together, and a container that is written to all the time holds up no other.
+     * Sends a container's pending changes for one time slice, on one thread per container. Later writes wait for the
+     * next slice, so that they are batched and a busy container blocks no other.
      *
-     * @return whether that was all
+     * @return whether everything was sent
      */
     boolean send(ContainerRef container) throws IOException, ObjectStoreException {
         return send(container, directory.stream().standing(container).position());
     }
 
-    /** @param enough the change after which the turn ends */
+    /** @param enough the position at which sending may stop */
     private boolean send(ContainerRef container, long enough) throws IOException, ObjectStoreException {
         long begun = System.nanoTime();
         Progress before = progress.get(container);
@@ -155,7 +158,7 @@ public final class ChangeSender {
         boolean points = pointsToTargets();
         if (shared.both().isPresent() && stream().isPointing(container, FOLLOWER) != points
                 || before == null && points) {
-            // It may have written on by itself, and stands elsewhere then.
+            // The peer may have divergent writes, so acknowledge only the common position.
             acknowledge(container, now.there(),
                     Section.common(now.there().epochs(), stream().standing(container).epochs()));
         }
@@ -173,7 +176,7 @@ public final class ChangeSender {
             requireLevel(section);
             boolean inOrder = strict.test(container);
             boolean mayLackKeys = !toldKeys;
-            // Whether the next turn can go on from here. It does not know what could not be sent in this one.
+            // Whether the next time slice can resume here, although it will not know which objects failed in this one.
             boolean canRest = false;
             boolean arrived = false;
             if (inOrder) {
@@ -183,7 +186,7 @@ public final class ChangeSender {
             switch (link.say(new Message.Take(container, section, shared.here()))) {
                 case Message.Stands(Standing there, List<LateSlot> _, int _) when Section.common(section.epochs(),
                         there.epochs()) < there.position() -> {
-                    // It has written on while this one was chosen to. What it wrote since is set aside there.
+                    // The peer kept writing after this site was promoted, so it must set those writes aside.
                     now = progress(link.say(new Message.GoBack(container,
                             Section.common(section.epochs(), there.epochs()))));
                     wanted = now.late();
@@ -194,7 +197,7 @@ public final class ChangeSender {
                         throw new IOException("the other site is at " + there + " and does not accept " + section.from()
                                 + " to " + section.to());
                     }
-                    // There may be more of them than an answer names.
+                    // There may be more late slots than one response lists.
                     boolean fewer = !wanted.isEmpty() && there.late() < now.there().late();
                     Instant tried = fewer ? Instant.EPOCH : clock.instant();
                     now = new Progress(there, late, wanted.isEmpty() ? now.lateSince() : tried, most);
@@ -259,7 +262,7 @@ public final class ChangeSender {
         return true;
     }
 
-    /** What is overwritten faster than it can be sent, so that it holds up no others. */
+    /** Returns the versions that are overwritten faster than they can be sent, so that they block no others. */
     private static Map<VersionId, String> overtaken(Section section, List<Message.Lacking> versions,
             Map<ObjectKey, Integer> tries) {
         Set<VersionId> lacking = versions.stream().map(Message.Lacking::version).collect(Collectors.toSet());
@@ -282,9 +285,10 @@ public final class ChangeSender {
     }
 
     /**
-     * Once this is noted, remote objects stay until the other site needs them no more; before, it gets no pointers.
+     * Records the peer's position. From then on, remote objects are retained while the peer needs them; before, it gets
+     * no pointers.
      *
-     * @param common the last position that means the same at both
+     * @param common the last position in both sites' shared history
      */
     private void acknowledge(ContainerRef container, Standing there, long common) throws ObjectStoreException {
         Optional<Map<String, String>> both = shared.both();
@@ -297,14 +301,14 @@ public final class ChangeSender {
     }
 
     /**
-     * The site that clients wrote to before may read remote objects of whose content this one has bytes of its own. Nothing here would keep
-     * those, so none is removed before both were compared.
+     * A former primary may reference remote objects whose content this site stores locally. Nothing here retains those,
+     * so none is deleted until the sites have been compared.
      */
     private boolean knowsPointers(ContainerRef container, Standing there) {
         return there.epochs().size() < 2 || shared.here().equals(compared.get(container));
     }
 
-    /** Compares a container after the sites have changed their roles, if both read a target. Nobody else sends it meanwhile. */
+    /** Compares a container after a role change, if the sites share a target. The caller must be its only sender. */
     void comparePointers(ContainerRef container) throws IOException, ObjectStoreException {
         if (pointsToTargets() && !knowsPointers(container, known(container).there())) {
             String name = directory.findContainer(container).map(entry -> entry.name().value())
@@ -313,7 +317,7 @@ public final class ChangeSender {
         }
     }
 
-    /** Small objects come with their section. */
+    /** Fails if a small object, whose data travels inside the section, is damaged. */
     private static void requireSound(Section section) throws IOException {
         for (Item item : section.items()) {
             if (item instanceof Item.Late(ObjectKey key, VersionId _, String reason)
@@ -324,11 +328,11 @@ public final class ChangeSender {
     }
 
     private static IOException inOrder(Optional<ObjectKey> key, String reason) {
-        return new IOException("it is sent in order, and all waits for " + key.map(ObjectKey::value).orElse("an object")
+        return new IOException("the bucket is replicated in strict order, and is blocked by " + key.map(ObjectKey::value).orElse("an object")
                 + ": " + reason);
     }
 
-    /** Compares a container with the other site's, and lists there again what differs. Nobody else sends it meanwhile. */
+    /** Compares a container with the peer's, and resends what differs. The caller must be its only sender. */
     OfBucket compare(ContainerRef container, String name, boolean withReads) throws IOException, ObjectStoreException {
         // Equal ciphertext is useless to a secondary that has lost a key file.
         shared.tellKeys();
@@ -362,7 +366,7 @@ public final class ChangeSender {
             after = pair.here.stretch().last();
         } while (after.isPresent());
         if (points) {
-            // What the other site goes on reading elsewhere is in no target of this one, or late.
+            // Any remote object that only the peer still references is outside this site's targets, or late.
             compared.put(container, targets);
             acknowledge(container, known(container).there(), known(container).there().position());
         }
@@ -375,13 +379,16 @@ public final class ChangeSender {
                     || here.settings().equals(there.settings()));
         }
 
-        /** Whether the other site reads from a target what this one has on its disks. It gets these bytes when they are listed again. */
+        /**
+         * Returns whether the peer reads from a target some data that this site stores locally. Resending the range
+         * gives it that data.
+         */
         boolean pointsToMore() {
             return there.remote() > here.remote();
         }
     }
 
-    /** Before the first slot, so that all are behind it. */
+    /** Returns a mark before the container's first slot. */
     private Optional<Mark> first(ContainerRef container) throws ObjectStoreException {
         return directory.changeLog().page(container, Optional.empty(), 1).slots().stream().findFirst()
                 .map(held -> held.slot().key().value())
@@ -389,7 +396,7 @@ public final class ChangeSender {
                 .map(shorter -> new Mark(new ObjectKey(shorter.isEmpty() ? LOWEST : shorter), 0));
     }
 
-    /** Lists the slots between two marks once more, in as many sections as that takes. */
+    /** Resends the slots between two marks, in as many sections as needed. */
     private void listAgain(ContainerRef container, Optional<Mark> from, Optional<Mark> to)
             throws IOException, ObjectStoreException {
         Optional<Mark> at = from;
@@ -400,19 +407,19 @@ public final class ChangeSender {
             progress.put(container, new Progress(new Standing(there.epochs(), there.position(), /* whole= */ false, at,
                     there.late(), there.complete()), known.late(), Instant.EPOCH, known.most()));
             while (!send(container)) {
-                // Nobody else waits for this thread's turn to end.
+                // There is no need to yield, since no other container waits for this thread.
             }
             Optional<Mark> end = listed.get(container);
-            // Without one, changes went first.
+            // Without an end mark, pending changes were sent instead of the listing.
             if (end != null && (end.isEmpty() || to.isPresent() && !isBefore(end.get(), to.get()))) {
                 return;
             }
             at = end == null ? at : end;
         }
-        throw new IOException("a part of the bucket could not be listed again, since it changes all the time");
+        throw new IOException("part of the bucket could not be resent, because it changes continuously");
     }
 
-    /** Of each key, the latest comes first. */
+    /** Slots sort by key, and newest first within a key. */
     private static boolean isBefore(Mark one, Mark other) {
         int keys = Arrays.compareUnsigned(one.key().utf8(), other.key().utf8());
         return keys < 0 || keys == 0 && one.position() > other.position();
@@ -423,11 +430,11 @@ public final class ChangeSender {
         return known == null ? where(container) : known;
     }
 
-    /** Both at the same position, so that a write in between is no difference. */
+    /** Compares a range with both sites at the same position, so that concurrent writes do not show as differences. */
     private Compared compare(ContainerRef container, Optional<Mark> after) throws IOException, ObjectStoreException {
         for (int i = 0; i < LOOKS; i++) {
             while (!send(container, Long.MAX_VALUE)) {
-                // Nobody else waits for this thread's turn to end.
+                // There is no need to yield, since no other container waits for this thread.
             }
             Check here = directory.stream().check(container, after, COMPARED);
             if (here.position() == known(container).there().position()
@@ -436,7 +443,7 @@ public final class ChangeSender {
                 return new Compared(here, there);
             }
         }
-        throw new IOException("the two sites could not be compared: one does not answer, or it changes all the time");
+        throw new IOException("the two sites could not be compared: one does not answer, or the bucket changes continuously");
     }
 
     private Progress where(ContainerRef container) throws IOException {

@@ -65,7 +65,7 @@ public final class FunctionSync {
         next = rows.isEmpty() ? Optional.empty() : Optional.of(new Message.Functions(sent.as(), sent.digests(), rows));
     }
 
-    /** From format level 25, functions travel with the other settings. */
+    /** Stops the separate sync of functions, which replicate with the other settings from format level 25. */
     synchronized void end() {
         next = Optional.empty();
         problem = Optional.empty();

@@ -47,21 +47,23 @@ import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
 
 /**
- * Reads the objects whose bytes the other site lacks, and hands them to the {@link PieceSender}: small ones several to a request,
- * others in pieces. A transfer that broke off goes on at the first metachunk that is not on the other site's disk.
+ * Reads the objects whose data the peer lacks, and passes them to the {@link PieceSender}: small ones in batches,
+ * others in pieces. An interrupted transfer resumes at the first metachunk that the peer has not stored.
  */
 public final class ObjectUploader implements AutoCloseable {
-    /** Objects that are read at a time, over all containers: so many large ones, and so many others. A reader waits for no answer. */
+    /**
+     * The threads in each reader pool, one for large objects and one for the rest. Readers do not wait for responses.
+     */
     private static final int READERS = 8;
     /** Objects in one request, each of which costs the other site a sync. */
     private static final int BATCH = 32;
-    /** The bytes of a section take about so long, which covers the round trips between two sections. */
+    /** The target transfer time of a section's data, which covers the round trips between two sections. */
     private static final double SECTION_SECONDS = 1.5;
-    /** Assumed until it is measured, in bytes a second. */
+    /** The bandwidth that is assumed until it is measured, in bytes per second. */
     private static final double FIRST_RATE = 2 << 20;
     private static final int PAGE = 64;
     private static final CompletableFuture<Void> NOTHING_EARLIER = CompletableFuture.allOf();
-    /** Why something is not there yet that is being sent. */
+    /** The reason given for a late object whose upload is still running. */
     static final String ON_THEIR_WAY = "its bytes are on their way";
 
     private final SiteDirectory directory;
@@ -69,7 +71,7 @@ public final class ObjectUploader implements AutoCloseable {
     private final Link link;
     private final PieceSender pieces;
     private final SyncMeter meter;
-    /** Bytes of an object that may take long, and then holds up no smaller one. */
+    /** The size in bytes from which an object uses its own readers, so that it blocks no smaller one. */
     private final long large;
     private final Map<VersionId, Upload> uploads = new ConcurrentHashMap<>();
     /** Containers in which an upload has ended that a section did not wait for. */
@@ -108,7 +110,7 @@ public final class ObjectUploader implements AutoCloseable {
         }
     }
 
-    /** @param reader the store's reads for the appliance's own work */
+    /** @param reader reads objects for background work */
     ObjectUploader(SiteDirectory directory, ObjectReader reader, Link link, long large, SyncMeter meter) {
         this.meter = meter;
         this.directory = directory;
@@ -132,17 +134,20 @@ public final class ObjectUploader implements AutoCloseable {
                 : (long) (SECTION_SECONDS * (rate > 0 ? rate : FIRST_RATE) / Math.max(1, containers));
     }
 
-    /** Whether the upload of a late object has ended since this was asked. */
+    /** Returns whether the upload of a late object has ended since the last call. */
     boolean anyEnded(ContainerRef container) {
         return ended.remove(container);
     }
 
-    /** To be called before the other site is asked what it lacks. An upload that ends later is not started again by the answer. */
+    /**
+     * Discards finished uploads. Call it before asking the other site what it lacks, so that the response does not
+     * restart an upload that ends later.
+     */
     void forgetEnded(ContainerRef container) {
         uploads.values().removeIf(upload -> upload.container.equals(container) && upload.result.isDone());
     }
 
-    /** Reads no more of these containers. */
+    /** Cancels the uploads of the matching containers. */
     void cancel(Predicate<ContainerRef> containers) {
         for (Upload upload : List.copyOf(uploads.values())) {
             if (containers.test(upload.container)) {
@@ -193,7 +198,7 @@ public final class ObjectUploader implements AutoCloseable {
         batches.forEach(batch -> readers.execute(() -> sendTogether(container, batch)));
     }
 
-    /** Waits for started uploads, but not long, and answers why the rest is not there. */
+    /** Waits for started uploads up to the timeout, and returns the reason for each one that has not arrived. */
     Map<VersionId, String> await(List<Message.Lacking> versions, Duration wait) {
         long deadline = System.nanoTime() + wait.toNanos();
         Map<VersionId, String> left = new HashMap<>();
@@ -270,11 +275,11 @@ public final class ObjectUploader implements AutoCloseable {
 
     private void sendPlaces(Upload upload, RemoteObject object, List<Metachunk> page) throws IOException {
         if (!page.stream().allMatch(metachunk -> isIn(object, metachunk))) {
-            // It has left that remote object meanwhile, and the next section says where it is.
+            // The version has moved out of that remote object, and the next section carries its new location.
             upload.succeed();
         } else if (!(link.say(new Message.Places(upload.container, upload.item.key(), upload.item.version(),
                 page)) instanceof Message.Here(long here) && here > page.getLast().index())) {
-            throw new IOException("the other site has not taken where it is in its target");
+            throw new IOException("the other site did not accept its location in the target");
         }
     }
 
@@ -308,7 +313,7 @@ public final class ObjectUploader implements AutoCloseable {
         return metachunk.location() instanceof Location.Remote(RemoteCopy copy) && copy.key().equals(object.key());
     }
 
-    /** Metachunks from an index on. */
+    /** Returns a page of a version's metachunks, starting at an index. */
     private List<Metachunk> behind(ContainerRef container, Item.Version item, long offset, int index)
             throws ObjectStoreException {
         long from = offset;
@@ -323,7 +328,7 @@ public final class ObjectUploader implements AutoCloseable {
     private ObjectContent open(ContainerRef container, Item.Version item) throws IOException, ObjectStoreException {
         RequestContext context = new RequestContext(new Principal.SystemPrincipal("site"), "site", Instant.MAX);
         return reader.get(context, new ObjectRef(directory.findContainer(container)
-                .orElseThrow(() -> new IOException("its container is gone")).name(), item.key(),
+                .orElseThrow(() -> new IOException("its bucket was deleted")).name(), item.key(),
                 Optional.of(item.version())));
     }
 
@@ -332,10 +337,10 @@ public final class ObjectUploader implements AutoCloseable {
                 metachunk.offset(), metachunk.length(), metachunk.blocks(), at);
     }
 
-    /** A piece of a version that this site has and the writing one lacks. */
+    /** Reads a piece of a version that the primary lacks, for its backfill. */
     Message.Bytes lend(Message.LendBytes wanted) throws IOException, ObjectStoreException {
         Metachunk metachunk = directory.metachunks(wanted.container(), wanted.version().version(), wanted.offset(), 1)
-                .stream().findFirst().orElseThrow(() -> new IOException("it is gone here too"));
+                .stream().findFirst().orElseThrow(() -> new IOException("the former primary no longer has the object either"));
         try (ObjectContent content = open(wanted.container(), wanted.version())) {
             content.select(new ByteRange(metachunk.offset() + wanted.at(), metachunk.length() - wanted.at()));
             ByteBuffer buffer = ByteBuffer
@@ -350,7 +355,7 @@ public final class ObjectUploader implements AutoCloseable {
         int end = buffer.limit();
         int read = 0;
         while (buffer.position() < end && read >= 0) {
-            // The system copies what is read once more, so all at once would leave the processor's cache.
+            // Read in small steps, because the data is copied once more and should stay in the CPU cache.
             read = content.read(buffer.limit(Math.min(end, buffer.position() + ObjectContent.PREFERRED_BUFFER)));
         }
         buffer.limit(end);

@@ -34,7 +34,7 @@ import io.spillway.replication.site.Intervals;
 /** Sends pieces concurrently, as many as fill the line. This is the one place that repeats a lost or straggling piece. */
 final class PieceSender implements AutoCloseable {
     private static final int ATTEMPTS = 4;
-    /** How often a waiting thread looks whether its request straggles, or whether there is memory again. */
+    /** How often a waiting thread checks for a straggling request or for free memory. */
     private static final long LOOK_MILLIS = 100;
     /** Buffers outside the budget, each for large and for other objects, so that replication never stops for lack of memory. */
     private static final int OWN_BUFFERS = 2;
@@ -43,7 +43,7 @@ final class PieceSender implements AutoCloseable {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Semaphore ownOfLarge = new Semaphore(OWN_BUFFERS);
     private final Semaphore ownOfOthers = new Semaphore(OWN_BUFFERS);
-    /** One piece of a smaller object never waits for those of large ones. */
+    /** Lets one piece of a smaller object bypass the queue of large ones. */
     private final Semaphore overtaking = new Semaphore(1);
     /** A buffer lives long enough to be promoted, so new ones would cause full collections. Emptied when none is in use. */
     private final Deque<ByteBuffer> free = new ArrayDeque<>();
@@ -55,7 +55,7 @@ final class PieceSender implements AutoCloseable {
         this.link = link;
     }
 
-    /** Adopts the limit of the other site's latest answer. */
+    /** Adopts the stream limit from the peer's latest response. */
     synchronized void limit(Optional<Integer> there) {
         if (!there.equals(streams)) {
             streams = there;
@@ -186,7 +186,7 @@ final class PieceSender implements AutoCloseable {
                 case Message.Received received when !received.early() -> received.failed();
                 case Message.Here(long here) when here == first.piece().at() + first.length() -> List.of();
                 case Message.Failed(String reason) -> throw new IOException(reason);
-                case Message.Answered _ -> throw new IOException("the other site has lost its first part");
+                case Message.Answered _ -> throw new IOException("the other site has lost the object's earlier pieces");
             };
             slot.succeeded();
             return failed;

@@ -25,14 +25,14 @@ import io.spillway.cluster.chunk.BlockChecksums;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.Section.Pointer;
 
-/** Makes sure that a remote object can be read from here, by a block of it, before anything here relies on it. */
+/** Verifies that this site can read a remote object, by reading one block, before it relies on a pointer to it. */
 public final class PointerVerifier {
-    /** Remote objects that were read lately; many versions share one. */
+    /** Verified remote objects are cached, because many versions share one. */
     private static final int KNOWN = 4096;
-    /** Somebody may delete or damage it later. */
+    /** Cache entries expire, because an object may be deleted or damaged later. */
     private static final Duration LATELY = Duration.ofMinutes(1);
     private static final int AT_ONCE = 16;
-    /** The other site waits for an answer, and no target may keep it. What is not read by then is late, and is tried again. */
+    /** A slow target must not stall the primary's call. An object that is not read in time is late, and is retried. */
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final RemoteChunks chunks;
@@ -46,7 +46,7 @@ public final class PointerVerifier {
         this.threads = threads;
     }
 
-    /** Why objects cannot be read here; those that can are left out. */
+    /** Returns the reason for each remote object that cannot be read here. */
     Map<RemoteObject, String> unreadable(Map<RemoteObject, Pointer> pointers) {
         Map<RemoteObject, Future<Optional<String>>> running = new HashMap<>();
         pointers.forEach((object, pointer) -> {
@@ -84,9 +84,9 @@ public final class PointerVerifier {
         try {
             return isAsWritten(copy, metachunk)
                     ? Optional.empty()
-                    : Optional.of("target " + copy.target() + " has other bytes than were written");
+                    : Optional.of("target " + copy.target() + " returned data with a checksum mismatch");
         } catch (ObjectStoreException.Archived _) {
-            // It is there, and is read once somebody has it restored.
+            // An archived object exists, and becomes readable after a restore.
             return Optional.empty();
         } catch (ObjectStoreException e) {
             return Optional.of(String.valueOf(e.getMessage()));

@@ -19,9 +19,9 @@ import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.site.SiteContext;
 
-/** Which buckets the other site gets, and of which it keeps a copy that no longer changes. */
+/** Tracks which buckets are replicated, and which have a retained site replica that no longer changes. */
 public final class ReplicatedBuckets {
-    /** Marks buckets of this site that the other one has nothing to do with, whatever it names. */
+    /** Marks local buckets that the peer's patterns must not select. */
     private static final String OWN = "own";
     /** Marks buckets that the secondary did not accept. A failover must not set their objects aside, even after a restart. */
     private static final String REFUSED = "refused";
@@ -32,17 +32,17 @@ public final class ReplicatedBuckets {
     private final DirectoryStream stream;
     private final Ends ends;
     private final Predicate<ContainerRef> refused;
-    /** Buckets that the other site gets no longer, and of which it keeps a copy. */
+    /** The buckets that are no longer replicated, and whose replica the peer retains. */
     private volatile Set<ContainerRef> copies = Set.of();
     private volatile List<String> keptThere = List.of();
     private volatile int choices;
 
-    /** Ends what is under way. */
+    /** Stops the replication of a bucket. */
     interface Ends {
         /**
-         * Nothing leaves the bucket any more once this is done: no later delete reaches the copy.
+         * Once this returns, no change is sent, so no later delete reaches the replica.
          *
-         * @param forGood whether no pattern and no policy takes the bucket back
+         * @param forGood whether patterns and policies can no longer select the bucket
          */
         void end(ContainerRef container, boolean forGood) throws IOException, ObjectStoreException;
     }
@@ -56,7 +56,7 @@ public final class ReplicatedBuckets {
         this.refused = refused;
     }
 
-    /** How often somebody has chosen since the start. */
+    /** Returns a counter of selection changes in this session. */
     int choices() {
         return choices;
     }
@@ -66,42 +66,42 @@ public final class ReplicatedBuckets {
     }
 
     /**
-     * Hears of what the other site keeps copies.
+     * Records which replicas the peer retains.
      *
-     * @param deleted buckets that are deleted here
+     * @param deleted those whose buckets are deleted here
      */
     void hearOfCopies(List<ContainerRef> copied, List<String> deleted) {
         copies = Set.copyOf(copied);
         keptThere = deleted;
     }
 
-    /** The other site has a bucket that it gets no longer, and will say so itself in a moment. */
+    /** Records that the peer retains a replica, before the peer reports it. */
     void hearOfCopy(ContainerRef container) {
         Set<ContainerRef> more = new HashSet<>(copies);
         more.add(container);
         copies = Set.copyOf(more);
     }
 
-    /** Buckets that are deleted here, and whose copy at the other site stays. */
+    /** Returns the buckets that are deleted here, and whose replica the peer retains. */
     public List<String> keptThere() {
         return keptThere;
     }
 
     /**
-     * Whether what changes in a bucket goes to the other site, or is about to. One that never came here whole belongs to both: the
-     * other site has the rest of it.
+     * Returns whether a bucket is replicated, or about to be. That includes one whose initial sync to this site never
+     * finished, since the peer has the rest.
      */
     public boolean isSent(Site site, ContainerEntry container) throws ObjectStoreException {
         return stream.isFollowed(container.ref(), ChangeSender.FOLLOWER) || !keepsCopy(container)
                 && (isChosen(site, site.buckets(), container) || !stream.isWriting(container.ref()));
     }
 
-    /** Whether the other site has said that it keeps a copy of a bucket that it gets no longer. */
+    /** Returns whether the peer has reported a retained replica of a bucket. */
     public boolean isCopied(ContainerRef container) {
         return copies.contains(container);
     }
 
-    /** Keeps all that was never shared apart from the other site: it takes the writes now, and says which buckets are replicated. */
+    /** Marks every never-replicated bucket as local, because the peer is now primary and selects the buckets. */
     public void keepOwn() throws ObjectStoreException {
         for (ContainerEntry container : containers()) {
             if (stream.isWriting(container.ref()) && !stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)
@@ -131,17 +131,17 @@ public final class ReplicatedBuckets {
         }
     }
 
-    /** Whether somebody here wants the other site to get a bucket. */
+    /** Returns whether a pattern or policy selects a bucket. Patterns skip buckets marked as local. */
     private boolean isChosen(Site site, List<String> patterns, ContainerEntry container) throws ObjectStoreException {
         return members.isChosen(site, isOwn(container) ? List.of() : patterns, container);
     }
 
-    /** Whether the copy at one of the sites stays as it is, so that neither follows the other. */
+    /** Returns whether one site retains the bucket's replica unchanged, so that neither replicates it. */
     public boolean keepsCopy(ContainerEntry container) throws ObjectStoreException {
         return stream.keepsCopy(container.ref(), ChangeSender.FOLLOWER);
     }
 
-    /** Somebody may have chosen otherwise while the other site was told, and then nothing may leave the bucket. */
+    /** Subscribes the peer to a bucket, unless it was deselected while it was being announced. */
     synchronized void follow(ContainerEntry container) throws ObjectStoreException {
         if (wasRefused(container)) {
             stream.endCopy(container.ref(), REFUSED);
@@ -153,10 +153,10 @@ public final class ReplicatedBuckets {
     }
 
     /**
-     * Sends what a site is to get from now on, and in which order.
+     * Stores a new selection of buckets and their ordering.
      *
-     * @param again buckets whose copy there is no longer to stay as it is
-     * @param concerned buckets that the other site may get no longer
+     * @param again buckets with a retained replica whose replication resumes
+     * @param concerned the buckets whose replication this call may stop
      */
     public synchronized void replicate(Site site, List<String> again, Predicate<ContainerRef> concerned)
             throws IOException {
@@ -187,7 +187,7 @@ public final class ReplicatedBuckets {
         }
     }
 
-    /** Buckets that the other site gets now, and would get no longer with these patterns. */
+    /** Returns the buckets that would stop replicating with these patterns. */
     public List<ContainerEntry> ending(Site site, List<String> patterns) throws IOException {
         requireWrites(site);
         List<ContainerEntry> ending = new ArrayList<>();
@@ -204,7 +204,9 @@ public final class ReplicatedBuckets {
         return ending;
     }
 
-    /** Takes buckets out for good, whatever patterns and policies say. Nothing is done if one of them cannot be. */
+    /**
+     * Stops replicating buckets, regardless of patterns and policies. Nothing changes if one of them cannot be stopped.
+     */
     public synchronized void end(Site site, List<String> names) throws IOException {
         requireWrites(site);
         try {
@@ -213,8 +215,8 @@ public final class ReplicatedBuckets {
                 ContainerEntry container = containers().stream().filter(each -> each.name().value().equals(name))
                         .findFirst().orElseThrow(() -> new IOException("there is no bucket " + name));
                 if (!stream.isWriting(container.ref())) {
-                    throw new IOException("bucket " + name + " is a copy here, and site " + site.name()
-                            + " has what clients wrote; end its replication there when that site is the primary");
+                    throw new IOException("bucket " + name + " is a site replica here, and site " + site.name()
+                            + " has the original; end its replication there when that site is the primary");
                 }
                 if (!keepsCopy(container) && !isSent(site, container) && !isCopied(container.ref())) {
                     throw new IOException("bucket " + name + " is not replicated to site " + site.name());
@@ -244,16 +246,14 @@ public final class ReplicatedBuckets {
                         + " stays as it is; replicate a bucket of another name");
             }
             if (container.isEmpty() || !keepsCopy(container.get()) && !isCopied(container.get().ref())) {
-                throw new IOException("no copy of a bucket " + name + " is kept apart; spillway site status names those"
-                        + " that are");
+                throw new IOException("bucket " + name + " has no retained site replica; spillway site status lists those that do");
             }
             if (!stream.isWriting(container.get().ref())) {
-                throw new IOException("bucket " + name + " is a copy here, and that of site " + site.name()
-                        + " is the one that clients wrote to; fail over to that site first");
+                throw new IOException("bucket " + name + " is a site replica here, and site " + site.name()
+                        + " has the original; fail over to that site first");
             }
             if (!members.isChosen(site, site.buckets(), container.get())) {
-                throw new IOException("bucket " + name + " is not among those that are to be replicated; name it with"
-                        + " --buckets too");
+                throw new IOException("bucket " + name + " is not selected for replication; name it with --buckets too");
             }
             rejoining.add(container.get());
         }

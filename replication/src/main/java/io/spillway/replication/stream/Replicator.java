@@ -55,9 +55,9 @@ import org.slf4j.LoggerFactory;
 /** Runs on the primary, and streams accounts, buckets and their changes to the secondary. */
 public final class Replicator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
-    /** What went wrong there is tried again so often. */
+    /** An announcement that the peer did not fully accept is repeated at this interval. */
     private static final Duration MENDING = Duration.ofSeconds(5);
-    /** What could not be sent for so long will not be, and holds up no hand-over. */
+    /** An object that has been late this long no longer blocks a switchover. */
     private static final Duration HOPELESS = Duration.ofSeconds(60);
     private static final int BUCKETS_AT_ONCE = Hardware.here().scale(4, 16, 128);
     private static final int PAGE = 1000;
@@ -79,22 +79,24 @@ public final class Replicator implements AutoCloseable {
     private boolean looked;
     private final Duration silence;
     private final ExecutorService threads;
-    /** In turn, so that buckets with much to send hold up no others. */
+    /** The semaphore is fair, so that buckets with a large backlog block no others. */
     private final Semaphore bucketPlaces = new Semaphore(BUCKETS_AT_ONCE, /* fair= */ true);
     /** Buckets that are being sent. */
     private final Set<ContainerRef> sending = ConcurrentHashMap.newKeySet();
-    /** What is said of accounts later is newer. */
+    /** Serializes announcements, so that a later one is never older. */
     private final Lock telling = new ReentrantLock();
     private final Map<ContainerRef, String> problems = new ConcurrentHashMap<>();
-    /** Buckets of which the other site has never said how far it is: it did not answer when it was asked. */
+    /** The buckets whose state at the peer is unknown, because the request for it failed. */
     private final Set<ContainerRef> unheard = ConcurrentHashMap.newKeySet();
     /** For each bucket, the position that a reverted secondary has to reach again. */
     private final Map<ContainerRef, Long> owed = new ConcurrentHashMap<>();
     private volatile Map<String, String> stillThere = Map.of();
-    /** Buckets that the other site could not make, and why. That sending them fails says less. */
+    /**
+     * The buckets that the peer could not create, with reasons that are more useful than the resulting send failures.
+     */
     private volatile Map<ContainerRef, String> refused = Map.of();
     private volatile List<String> damaged = List.of();
-    /** Since when a bucket is behind, at the latest. */
+    /** For each lagging bucket, the last time at which it was known to be fully replicated. */
     private Map<ContainerRef, Instant> behind = new HashMap<>();
     private Instant lastLook = Instant.EPOCH;
     private List<String> strict = List.of();
@@ -131,7 +133,7 @@ public final class Replicator implements AutoCloseable {
         targets.tellKeys();
     }
 
-    /** Hears which targets the other site reads. */
+    /** Records which targets the peer reads. */
     public void readable(Map<String, String> there) throws IOException {
         targets.readable(there);
     }
@@ -149,7 +151,7 @@ public final class Replicator implements AutoCloseable {
                 && members.identities().revisions().keySet().stream().anyMatch(members.namespace()::contains);
     }
 
-    /** Has all that has changed sent, and answers up to which time nothing is missing there but what is late. */
+    /** Starts sending all pending changes, and returns the peer's recovery point, which excludes late objects. */
     public Instant round(Site site) throws IOException, ObjectStoreException {
         if (!site.strict().equals(strict)) {
             strict = site.strict();
@@ -160,7 +162,7 @@ public final class Replicator implements AutoCloseable {
                 targets.mark(), levelThere);
         if (!accounts.equals(told) || isTroubled() && toldAt.plus(MENDING).isBefore(now)) {
             troubled = !tellAccounts(site);
-            // Which keys the other site gets, depends on the buckets that it gets.
+            // Read the keys' hash again, because the keys depend on the buckets just announced.
             told = new Told(accounts.position(), accounts.patterns(), accounts.epoch(), accounts.choices(),
                     targets.mark(), accounts.level());
             toldAt = now;
@@ -217,7 +219,7 @@ public final class Replicator implements AutoCloseable {
         return seeding;
     }
 
-    /** A comparison lists again what differs. */
+    /** Sends the missing exemptions by running a verification, which resends what differs. */
     private void sendExemptions(Site site) {
         try {
             var _ = verify(site);
@@ -253,7 +255,7 @@ public final class Replicator implements AutoCloseable {
                         : functions.problem();
     }
 
-    /** Buckets in which something waits for the other site, or that it has not seen whole. */
+    /** Returns the buckets with pending changes or an unfinished initial sync. */
     private Set<ContainerRef> due() throws ObjectStoreException {
         Set<ContainerRef> due = changed();
         unheard.removeIf(container -> sender.progress().containsKey(container) || isDeleted(container));
@@ -272,9 +274,9 @@ public final class Replicator implements AutoCloseable {
     }
 
     /**
-     * The other site has removed a deleted bucket when that was empty there, and asks for no more of its changes.
+     * Unsubscribes the peer from deleted buckets that it has removed too.
      *
-     * @param announced buckets that it still takes for existing; its answer says nothing of one that was deleted since
+     * @param announced buckets that were announced as existing; the response says nothing about one deleted since
      */
     private void leaveDeleted(Set<ContainerRef> announced, Set<String> stillThere) throws ObjectStoreException {
         for (ContainerRef container : changed()) {
@@ -287,7 +289,7 @@ public final class Replicator implements AutoCloseable {
         }
     }
 
-    /** All buckets with changes that the other site does not have: how far it is complete depends on each of them. */
+    /** Returns all buckets with unreplicated changes, since the recovery point depends on every one. */
     private Set<ContainerRef> changed() throws ObjectStoreException {
         Set<ContainerRef> changed = new HashSet<>();
         List<ContainerRef> page = directory.changeLog().pending(ChangeSender.FOLLOWER, Optional.empty(), PAGE);
@@ -330,7 +332,7 @@ public final class Replicator implements AutoCloseable {
         });
     }
 
-    /** Clients wait while the writes go over, so nothing but the latest changes may be left to send. */
+    /** Clients wait during a switchover, so it starts only when just the latest changes remain to be sent. */
     public boolean isReady(Instant complete) throws ObjectStoreException {
         return !functions.isSending() && !settings.isSending() && !settings.owesExemptions()
                 && complete.plus(silence).isAfter(members.clock().instant())
@@ -339,7 +341,7 @@ public final class Replicator implements AutoCloseable {
                                 .filter(progress -> progress.there().whole()).isPresent());
     }
 
-    /** Buckets of which the other site lacks something that may still come. What cannot be read here never will. */
+    /** Returns the buckets with data that can still be sent. Objects that have been late for long do not count. */
     private Set<ContainerRef> unsettled() throws ObjectStoreException {
         Instant lately = members.clock().instant().minus(HOPELESS);
         Set<ContainerRef> left = changed();
@@ -354,7 +356,7 @@ public final class Replicator implements AutoCloseable {
         return left;
     }
 
-    /** Ends all writes to what the other site gets, and sends it what is left. */
+    /** Stops writes to the replicated buckets, and sends their remaining changes. */
     public void sendRest(Site site, Instant end) throws IOException, ObjectStoreException {
         boolean _ = tellAccounts(site);
         for (ContainerEntry container : chosen.containers()) {
@@ -371,22 +373,22 @@ public final class Replicator implements AutoCloseable {
             settings.step(site);
             functions.step();
             if (!Waits.sleep(Intervals.PAUSE)) {
-                throw new IOException("the appliance stops");
+                throw new IOException("the appliance is shutting down");
             }
             left = unsettled();
         }
     }
 
     /**
-     * What accounts and buckets the other site has been told of last.
+     * Identifies the last announcement of accounts and buckets.
      *
-     * @param choices how often somebody has chosen since the start
-     * @param keys tells the keys for targets from others
-     * @param level of the other site, which stores IAM entities only from format level 24 on
+     * @param choices the counter of selection changes
+     * @param keys the hash of the target keys
+     * @param level the peer's format level; it stores IAM entities only from level 24
      */
     private record Told(long position, List<String> patterns, long epoch, int choices, int keys, int level) {}
 
-    /** Whether the other site could not make a bucket, such as one whose name is taken there. */
+    /** Returns whether the peer could not create a bucket, for example because its name is taken there. */
     public boolean isRefused(ContainerRef container) {
         return refused.containsKey(container);
     }
@@ -396,12 +398,12 @@ public final class Replicator implements AutoCloseable {
                 .map(container -> container.name().value()).sorted().toList();
     }
 
-    /** Whether the other site is about to get a bucket, and nothing speaks against it. */
+    /** Returns whether a bucket is selected for replication and the peer has not refused it. */
     public boolean isComing(Site site, ContainerEntry container) throws ObjectStoreException {
         return site.role() == Role.WRITES && chosen.isSent(site, container) && !isRefused(container.ref());
     }
 
-    /** As of the last announcement. */
+    /** Returns the selected buckets that were refused or damaged at the last announcement. */
     public MissingBuckets missing() {
         return new MissingBuckets(refusedNames(), damaged);
     }
@@ -414,7 +416,7 @@ public final class Replicator implements AutoCloseable {
         }
     }
 
-    /** Answers whether everything is as it should be there. */
+    /** Announces accounts and buckets, and returns whether none was refused or damaged. */
     private boolean tellAccounts(Site site) throws IOException, ObjectStoreException {
         telling.lock();
         try {
@@ -425,7 +427,7 @@ public final class Replicator implements AutoCloseable {
     }
 
     private boolean tell(Site site) throws IOException, ObjectStoreException {
-        // Read before the rest, which may be newer.
+        // Read the position first, so that the announced state is at least as new.
         Message.Age as = new Message.Age(site.epoch(), directory.registryPosition());
         List<ContainerEntry> sent = new ArrayList<>();
         List<ContainerRef> others = new ArrayList<>();
@@ -435,7 +437,7 @@ public final class Replicator implements AutoCloseable {
         for (AccountName account : members.accounts()) {
             limits.put(account.value(), directory.ownLimits(account));
             for (ContainerEntry container : directory.containersOf(account)) {
-                // What came from the other site goes back there until somebody here chooses.
+                // A bucket received from the peer is replicated back until an operator changes the selection.
                 if (isDamaged(container)) {
                     // The other site keeps its copy, and the remaining buckets are not held up.
                     others.add(container.ref());
@@ -478,8 +480,8 @@ public final class Replicator implements AutoCloseable {
             functions.begin(as, shared);
         }
         for (ContainerEntry container : sent) {
-            // Only now: a bucket that the other site has not heard of would be left behind there unseen.
-            // A deleted one was left already, and would hold up a hand-over.
+            // Subscribe only after the announcement, or a failover could miss the writes of a bucket that the peer does
+            // not know. A deleted bucket is already unsubscribed, and would block a switchover.
             if (isDeleted(container.ref()) || stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
                 continue;
             }
@@ -526,7 +528,7 @@ public final class Replicator implements AutoCloseable {
         }
     }
 
-    /** As {@link ReplicatedBuckets.Ends} says. */
+    /** Implements {@link ReplicatedBuckets.Ends}. */
     private void end(ContainerRef container, boolean forGood) throws IOException, ObjectStoreException {
         if (sender.progress().containsKey(container)) {
             chosen.hearOfCopy(container);
@@ -536,7 +538,7 @@ public final class Replicator implements AutoCloseable {
         sender.forget(container);
         awaitTurn(container);
         try {
-            // What was on its way may have found that it was dropped, and begun anew.
+            // A send in flight may have seen the follower as dropped, and subscribed it again.
             leave(container, ChangeSender.FOLLOWER);
             sender.forget(container);
             problems.remove(container);
@@ -555,16 +557,16 @@ public final class Replicator implements AutoCloseable {
         }
     }
 
-    /** Waits until nothing of the bucket is on its way; then nothing is until it is taken out of {@link #sending}. */
+    /** Waits until the bucket is not being sent, and blocks further sends until it is removed from {@link #sending}. */
     private void awaitTurn(ContainerRef container) throws IOException {
         while (!sending.add(container)) {
             if (!Waits.sleep(Intervals.PAUSE)) {
-                throw new IOException("the appliance stops");
+                throw new IOException("the appliance is shutting down");
             }
         }
     }
 
-    /** Compares each bucket with the other site's, stretch by stretch, and mends what differs. */
+    /** Compares each bucket with the peer's, range by range, and repairs the differences. */
     public VerificationReport verify(Site site) throws IOException {
         List<VerificationReport.OfBucket> buckets = new ArrayList<>();
         try {
@@ -594,7 +596,7 @@ public final class Replicator implements AutoCloseable {
                 .isPresent();
     }
 
-    /** What was known of a bucket at the other site, as the roles have changed. */
+    /** Discards the cached peer state of a bucket after a role change. */
     public void forget(ContainerRef container) {
         owed.remove(container);
         sender.forget(container);
@@ -609,7 +611,7 @@ public final class Replicator implements AutoCloseable {
         return sender.progress().values().stream().mapToLong(progress -> progress.there().late()).sum();
     }
 
-    /** So many objects at least have been late since then. */
+    /** Returns a lower bound on the objects that have been late since before the given time. */
     public long lateSince(Instant time) {
         return sender.progress().values().stream().flatMap(progress -> progress.late().stream())
                 .filter(slot -> slot.since().isBefore(time)).count();
@@ -620,24 +622,27 @@ public final class Replicator implements AutoCloseable {
         return stillThere;
     }
 
-    /** Whether the other site has nothing of its own any more: it has set aside what it wrote alone before this one was chosen. */
+    /** Returns whether the peer has set aside all its divergent writes in the container. */
     public boolean hasGoneBack(ContainerRef container) {
         ChangeSender.Progress known = sender.progress().get(container);
         try {
             return known != null && known.there().position() <= Section.common(known.there().epochs(),
                     stream.standing(container).epochs());
         } catch (ObjectStoreException _) {
-            // Whoever asks looks again.
+            // The caller checks again later.
             return false;
         }
     }
 
-    /** What does not go on, for a person. */
+    /** Returns why a bucket's replication is stalled, for the operator. */
     public Optional<String> problem(ContainerRef container) {
         return Optional.ofNullable(refused.get(container)).or(() -> Optional.ofNullable(problems.get(container)));
     }
 
-    /** At the site that follows, of what it has; at the other one, of what it knows of that. */
+    /**
+     * Returns a bucket's progress: at the secondary from its own state, and at the primary from the peer's last
+     * response.
+     */
     public Optional<BucketProgress> progress(ContainerRef container) throws ObjectStoreException {
         if (!stream.isWriting(container)) {
             var there = stream.standing(container);
@@ -663,7 +668,7 @@ public final class Replicator implements AutoCloseable {
                 slot.since())).toList();
     }
 
-    /** The sites go their own ways: buckets that followed take writes from now on, and no log is kept for the other site. */
+    /** Unpairs the buckets: replicas become writable, and no change log is retained for the peer. */
     public void part() {
         for (ContainerEntry container : chosen.containers()) {
             try {

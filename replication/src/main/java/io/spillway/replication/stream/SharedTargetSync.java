@@ -14,8 +14,8 @@ import io.spillway.replication.site.LocalTargets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The targets that both sites read, and what bytes there are encrypted with. Only keys of accounts that the other site has something of
- * go there.
+ * Tracks the targets that both sites read, and sends their encryption keys. The peer gets only the keys of accounts
+ * whose buckets it has.
  */
 final class SharedTargetSync implements ChangeSender.SharedTargets {
     private final LocalTargets own;
@@ -25,7 +25,7 @@ final class SharedTargetSync implements ChangeSender.SharedTargets {
     private volatile Set<AccountName> accounts = Set.of();
     private volatile Optional<String> keys = Optional.empty();
     private volatile boolean takesSseKeys;
-    /** Such a secondary tiers to this site's targets after a promotion, under the same recovery key. */
+    /** A secondary that receives this site's targets tiers to them after a promotion, under the same recovery key. */
     private volatile boolean takesTargets;
 
     SharedTargetSync(LocalTargets own, Link link) {
@@ -33,7 +33,7 @@ final class SharedTargetSync implements ChangeSender.SharedTargets {
         this.link = link;
     }
 
-    /** Hears which targets the other site reads. */
+    /** Records which targets the peer reads. */
     void readable(Map<String, String> there) throws IOException {
         readable = there;
         keys = currentKeys();
@@ -59,7 +59,7 @@ final class SharedTargetSync implements ChangeSender.SharedTargets {
         takesTargets = level >= FormatLevel.V25.number();
     }
 
-    /** Tells the keys of now from others, without a call. */
+    /** Returns a hash of the current keys, to detect changes cheaply. */
     int mark() {
         return keys.map(String::hashCode).orElse(0);
     }

@@ -49,9 +49,9 @@ final class SyncMeter {
     }
 
     /**
-     * For one thread.
+     * Updates the estimate of the remaining bytes. Not thread-safe.
      *
-     * @param seeding the buckets that the other site has not seen whole
+     * @param seeding the buckets in their initial sync
      */
     void estimate(Supplier<Set<ContainerRef>> seeding) {
         if (pending.get() == 0 || System.nanoTime() - estimated < ESTIMATE_EVERY.toNanos()) {
@@ -66,7 +66,7 @@ final class SyncMeter {
             try {
                 unseen += Math.max(0, size(bucket) - seen.getOrDefault(bucket, 0L));
             } catch (ObjectStoreException _) {
-                // Its sender reports that.
+                // The bucket's sender reports the failure.
             }
         }
         TransferMeter meter = TransferMeters.NODE.of(id);

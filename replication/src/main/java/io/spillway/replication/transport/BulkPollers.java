@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class BulkPollers {
     private static final Logger LOG = LoggerFactory.getLogger(BulkPollers.class);
     private static final Duration ANSWER = LongPollLink.HOLD.plusSeconds(10);
-    /** In a row. The poll after a failure tells the primary what was lost. */
+    /** A poller tries again after one failure, because its next poll tells the primary what was lost. */
     private static final int FAILURES = 2;
 
     private final PeerSiteClient primary;

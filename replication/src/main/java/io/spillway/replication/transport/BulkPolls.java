@@ -30,23 +30,23 @@ import io.spillway.replication.protocol.MessageFormat.Numbered;
  * {@link LongPollLink} to themselves. Each poller has a number, so its next poll tells at once whether a request was lost.
  */
 public final class BulkPolls implements Link, AutoCloseable {
-    /** Pollers end when they are idle or fail, so they are asked for this often while requests wait. */
+    /** Pollers stop when idle or failing, so the peer is asked to start them at this interval while requests wait. */
     private static final Duration REMIND = Duration.ofSeconds(1);
 
     private final Link control;
     private final Executor threads;
     private final AtomicLong numbers;
     private final AtomicBoolean reminding = new AtomicBoolean();
-    /** Each belongs to a thread that waits for the answer. */
+    /** The queue is bounded, because each request has a thread waiting for its response. */
     private final Deque<Request> queued = new ArrayDeque<>();
-    /** The latest goes first, because its connection has the widest congestion window. */
+    /** The newest idle poll is used first, because its connection has the widest congestion window. */
     private final SequencedMap<Byte, CompletableFuture<Optional<Request>>> idle = new LinkedHashMap<>();
     private final Map<Byte, Request> delivered = new HashMap<>();
     private boolean closed;
 
     private record Request(long number, Said message, CompletableFuture<Answered> answer) {}
 
-    /** @param first number; a random one, so that no answer from before a restart fits */
+    /** @param first the first request number; random, so that no response from before a restart matches */
     public BulkPolls(Link control, Executor threads, long first) {
         this.control = control;
         this.threads = threads;
@@ -80,7 +80,7 @@ public final class BulkPolls implements Link, AutoCloseable {
             throw new IOException("the connection to the other site broke", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("the request was given up", e);
+            throw new IOException("the request was cancelled", e);
         } finally {
             synchronized (this) {
                 queued.removeIf(other -> other.number == request.number);
@@ -96,7 +96,7 @@ public final class BulkPolls implements Link, AutoCloseable {
                     var _ = control.say(new Message.StartFetching());
                     Thread.sleep(REMIND);
                 } catch (IOException | InterruptedException _) {
-                    // A request that still waits reminds again, or reports its timeout.
+                    // A request that still waits asks for pollers again, or reports its timeout.
                 } finally {
                     reminding.set(false);
                 }
@@ -113,7 +113,7 @@ public final class BulkPolls implements Link, AutoCloseable {
         }
     }
 
-    /** Takes a poller's answer to its last request, and waits for its next one, but not long. */
+    /** Accepts a poller's response to its last request, and holds the poll briefly for the next request. */
     public ByteBuffer[] answer(ByteBuffer call) throws IOException {
         byte poller = call.get();
         CompletableFuture<Optional<Request>> next = register(poller,
@@ -122,7 +122,7 @@ public final class BulkPolls implements Link, AutoCloseable {
             return MessageFormat.encode(next.get().map(request -> new Numbered<>(request.number, request.message)));
         } catch (InterruptedException | ExecutionException e) {
             next.complete(Optional.empty());
-            throw new IOException("interrupted, since the appliance stops", e);
+            throw new IOException("interrupted because the appliance is shutting down", e);
         }
     }
 

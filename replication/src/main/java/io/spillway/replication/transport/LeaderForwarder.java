@@ -23,7 +23,7 @@ public final class LeaderForwarder implements AutoCloseable {
     private static final byte[] NO = {0};
 
     private final SiteContext members;
-    /** A call may wait for something to hear, and would keep a node from stopping. */
+    /** Calls run on their own threads, because a long poll would otherwise delay shutdown. */
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
     public LeaderForwarder(SiteContext members) {
@@ -31,9 +31,9 @@ public final class LeaderForwarder implements AutoCloseable {
     }
 
     /**
-     * A call on its way to the node that leads.
+     * A call that is forwarded to the leader.
      *
-     * @param sealed as it came; if empty, that node is only asked whether it would let the call in
+     * @param sealed the encrypted body as received; if empty, the leader only checks the ticket
      */
     @SuppressWarnings("ArrayRecordComponent") // sent once, never compared
     public record Call(String path, String ticket, byte[] sealed) {
@@ -61,7 +61,7 @@ public final class LeaderForwarder implements AutoCloseable {
         }
     }
 
-    /** As {@link SitePair#admit}. */
+    /** Implements {@link SitePair#admit} on a follower. */
     public Optional<PeerCall> admit(String path, String ticket) {
         boolean letsIn = PeerCall.operation(path).equals(PeerCall.PAIR)
                 ? isInvited(path, ticket)
@@ -70,7 +70,7 @@ public final class LeaderForwarder implements AutoCloseable {
         return letsIn ? Optional.of(new PeerCall() {
             @Override
             public boolean isNew() {
-                // Only the node that leads can tell.
+                // Only the leader can detect a replay.
                 return true;
             }
 
@@ -81,13 +81,16 @@ public final class LeaderForwarder implements AutoCloseable {
         }) : Optional.empty();
     }
 
-    /** The node that leads knows the invitation. It is asked first, so that nobody else has this one read a long body. */
+    /**
+     * Asks the leader, which holds the invitation, to check the ticket, so that no unauthenticated caller makes this
+     * node read a long body.
+     */
     private boolean isInvited(String path, String ticket) {
         try {
             byte[] answer = ask(new Call(path, ticket, new byte[0]));
             return answer.length == 1 && answer[0] == YES[0];
         } catch (IOException e) {
-            LOG.debug("whether a site is invited is not known now", e);
+            LOG.debug("the invitation cannot be checked with the leader now", e);
             return false;
         }
     }
@@ -99,14 +102,14 @@ public final class LeaderForwarder implements AutoCloseable {
             throw new IOException(Optional.ofNullable(e.getCause()).map(Throwable::getMessage)
                     .orElse("the leader did not answer"), e);
         } catch (RejectedExecutionException e) {
-            throw new IOException("this node stops", e);
+            throw new IOException("this node is shutting down", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted, since this node stops", e);
+            throw new IOException("interrupted because this node is shutting down", e);
         }
     }
 
-    /** Ends all that are under way. */
+    /** Interrupts all forwarded calls. */
     @Override
     public void close() {
         threads.shutdownNow();

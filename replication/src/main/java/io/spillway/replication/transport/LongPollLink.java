@@ -25,11 +25,11 @@ import io.spillway.replication.protocol.MessageFormat.Numbered;
  * returns each response with its next poll.
  */
 public final class LongPollLink implements Link, AutoCloseable {
-    /** Longer than any answer takes while the other site is there. */
+    /** Longer than any response takes while the peer is up. */
     public static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** Proxies close connections on which nothing happens for a minute. */
     static final Duration HOLD = Duration.ofSeconds(20);
-    /** Whether this site is stopping is looked up so often. */
+    /** How often a waiting poll checks for shutdown. */
     private static final Duration LOOK = Duration.ofMillis(250);
 
     /** The other site runs this many pollers in every release. Each one either polls or works on a request. */
@@ -41,13 +41,13 @@ public final class LongPollLink implements Link, AutoCloseable {
     private final AtomicLong lastPoll = new AtomicLong();
     /** For each unanswered request that a poll has taken, the last poll that had arrived by then. */
     private final Map<Long, Long> delivered = new ConcurrentHashMap<>();
-    /** Each belongs to a thread that waits for the answer. */
+    /** The queue is bounded, because each request has a thread waiting for its response. */
     private final BlockingQueue<Numbered<Said>> spoken = new LinkedBlockingQueue<>();
     private final Map<Long, CompletableFuture<Answered>> unanswered = new ConcurrentHashMap<>();
 
     private volatile boolean closed;
 
-    /** @param first number; a random one, so that no answer from before a restart fits */
+    /** @param first the first request number; random, so that no response from before a restart matches */
     public LongPollLink(long first) {
         numbers = new AtomicLong(first);
     }
@@ -62,12 +62,12 @@ public final class LongPollLink implements Link, AutoCloseable {
         try {
             return answer.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new IOException("the other site has not asked for " + TIMEOUT.toSeconds() + " seconds", e);
+            throw new IOException("the other site has not polled for " + TIMEOUT.toSeconds() + " seconds", e);
         } catch (ExecutionException e) {
             throw new IOException("the other site did not answer", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted, since the appliance stops", e);
+            throw new IOException("interrupted because the appliance is shutting down", e);
         } finally {
             boolean _ = spoken.remove(words);
             unanswered.remove(number);
@@ -76,9 +76,9 @@ public final class LongPollLink implements Link, AutoCloseable {
     }
 
     /**
-     * Waits for something to be said, but not long.
+     * Holds a poll briefly until there is a request to deliver.
      *
-     * @param last the answer to what the other site heard last
+     * @param last the peer's response to its previous request
      */
     public Optional<Numbered<Said>> listen(Optional<Numbered<Answered>> last) throws IOException {
         last.ifPresent(reply -> {
@@ -98,7 +98,7 @@ public final class LongPollLink implements Link, AutoCloseable {
             return next;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted, since the appliance stops", e);
+            throw new IOException("interrupted because the appliance is shutting down", e);
         } finally {
             polls.remove(poll);
         }
@@ -121,7 +121,7 @@ public final class LongPollLink implements Link, AutoCloseable {
         return poll;
     }
 
-    /** Nobody is held any longer. */
+    /** Releases the waiting polls. */
     @Override
     public void close() {
         closed = true;

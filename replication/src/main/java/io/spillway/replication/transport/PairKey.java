@@ -14,14 +14,14 @@ import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.digest.Digests;
 
 /**
- * Seals what two sites say to each other, so that nobody on the way reads or changes it, or says it again, whatever the way is.
- * Each call has a key of its own, derived by HMAC-SHA256, and so has each answer, which fits its call alone.
- * No clock is compared: whoever is called has drawn a session's number, and takes each call of that session once.
+ * Encrypts and authenticates the calls between two sites, and rejects replays, on any transport. Each call and each
+ * response has its own key, derived by HMAC-SHA256, and a response is bound to its call. No clocks are compared: the
+ * called site picks a random session number, and accepts each call of that session once.
  */
 public final class PairKey {
     private static final int SALT = 16;
     private static final int HEAD = SALT + 2 * Long.BYTES;
-    /** The calls of several seconds on a full line. */
+    /** The replay window covers several seconds of calls on a saturated link. */
     private static final int WINDOW = 1024;
     private static final HexFormat HEX = HexFormat.of();
 
@@ -29,10 +29,10 @@ public final class PairKey {
     private final byte[] answer;
     private final byte[] door;
     private final SecureRandom random;
-    /** Of the calls that come here. Calls from before a restart belong to another one. */
+    /** The session number for incoming calls. It changes at each restart. */
     private final long session;
     private long highest;
-    /** The latest calls that have come, by their number's remainder. Calls that are under way together may pass each other. */
+    /** The latest call numbers received, indexed modulo the window, since concurrent calls may arrive out of order. */
     private final long[] come = new long[WINDOW];
 
     /** @param secret that both sites have */
@@ -53,14 +53,14 @@ public final class PairKey {
         return mac.doFinal();
     }
 
-    /** The place of a call among others: the session that the called site has drawn, and a number that rises. */
+    /** A call's position: the called site's session, and an increasing number. */
     record Place(long session, long number) {}
 
     /**
      * A sealed call.
      *
-     * @param head what its keys are made of, besides the secret
-     * @param ticket lets it in before its body is read
+     * @param head the input from which its keys are derived, with the secret
+     * @param ticket authenticates it before its body is read
      */
     @SuppressWarnings("ArrayRecordComponent") // sent once, never compared
     record Call(byte[] head, String ticket, SealedBlocks.Sealing sealed) {}
@@ -72,7 +72,7 @@ public final class PairKey {
                 new SealedBlocks.Sealing(derive(call, whole), message));
     }
 
-    /** The head of a call whose ticket was written by somebody who has the secret, for this very path. */
+    /** Returns the call's head if its ticket was made with the shared secret for this path. */
     public Optional<byte[]> head(String path, String ticket) {
         int colon = ticket.indexOf(':');
         try {
@@ -88,7 +88,7 @@ public final class PairKey {
         }
     }
 
-    /** Whether a call belongs to this session and comes for the first time. Answers yes once. */
+    /** Records a call, and returns true only if it belongs to this session and is not a replay. */
     public synchronized boolean isNew(byte[] head) {
         ByteBuffer place = ByteBuffer.wrap(head, SALT, 2 * Long.BYTES);
         if (place.getLong() != session) {
@@ -104,12 +104,12 @@ public final class PairKey {
         return true;
     }
 
-    /** Whether a session was drawn here: then whoever calls it calls itself. */
+    /** Returns whether the session is this site's own, which means that the site has called itself. */
     boolean isOwn(Place place) {
         return place.session == session;
     }
 
-    /** Where a caller goes on that does not know, or has called too late. */
+    /** Returns the position at which a caller with an unknown session or a stale number must continue. */
     public synchronized Place next() {
         return new Place(session, highest + 1);
     }
@@ -126,7 +126,7 @@ public final class PairKey {
 
     ByteBuffer openAnswer(Call to, byte[] sealed) throws SealException {
         if (sealed.length < SALT) {
-            throw new SealException("an answer of " + sealed.length + " bytes is none");
+            throw new SealException("a response of " + sealed.length + " bytes is too short");
         }
         return SealedBlocks.open(derive(answer, to.head, Arrays.copyOf(sealed, SALT)), sealed, SALT);
     }
@@ -141,7 +141,7 @@ public final class PairKey {
         return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
     }
 
-    /** Not a message of this pair. */
+    /** The message failed authentication with this pair's key. */
     public static final class SealException extends Exception {
         SealException(String message) {
             super(message);

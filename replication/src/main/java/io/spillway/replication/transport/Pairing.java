@@ -13,8 +13,9 @@ import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.ClusterId;
 
 /**
- * How two sites come to share a secret. A token that is used once proves that they mean each other. The secret itself is agreed on
- * by X25519, so that a token that is read later, in a shell's history or an instance's user data, opens nothing.
+ * Establishes the shared secret of two sites. A one-time token authenticates them to each other. The secret itself
+ * comes from an X25519 key agreement, so a token that leaks later, from shell history or an instance's user data, is
+ * useless.
  */
 public final class Pairing {
     private static final String CURVE = "X25519";
@@ -30,9 +31,9 @@ public final class Pairing {
     }
 
     /**
-     * What each site says of itself.
+     * A site's identity and public key.
      *
-     * @param name by which the other one is to call it
+     * @param name the name that the peer is to use for it
      */
     @SuppressWarnings("ArrayRecordComponent") // sent once, never compared
     public record Greeting(ClusterId id, String name, byte[] key) {}
@@ -48,11 +49,11 @@ public final class Pairing {
             agreement.doPhase(KeyFactory.getInstance(CURVE).generatePublic(new X509EncodedKeySpec(theirs)), true);
             return new Secret(HexFormat.of().formatHex(PairKey.derive(agreement.generateSecret(), new byte[]{1})));
         } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException("the other site has sent no key", e);
+            throw new IllegalArgumentException("the other site sent an invalid public key", e);
         }
     }
 
-    /** 25 letters and digits in five groups; people may have to type them. */
+    /** Generates 25 letters and digits in five groups, since an operator may have to type them. */
     public static String token(SecureRandom random) {
         String signs = "ABCDEFGHJKLMNPQRSTUVWXYZ23456789";
         StringBuilder token = new StringBuilder();

@@ -21,7 +21,10 @@ public interface PeerCall {
         return path.startsWith(PREFIX) ? PREFIX + NamespaceName.local(path.substring(PREFIX.length())) : path;
     }
 
-    /** Whether the body matters. A call that came before, or was made before a restart, is told how to go on. */
+    /**
+     * Returns whether the body must be read. A replayed call, or one from before a restart, only gets the sequence at
+     * which to continue.
+     */
     boolean isNew();
 
     /**

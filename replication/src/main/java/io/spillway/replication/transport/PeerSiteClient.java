@@ -33,28 +33,28 @@ import io.spillway.replication.transport.PairKey.Place;
 import io.spillway.replication.transport.PairKey.SealException;
 
 /**
- * Calls the other site at its S3 port. Each call is one short request, so that it passes proxies and firewalls. Of several addresses, the one
- * that has answered last is called, and another one when that fails.
+ * Calls the peer site at its S3 port. Each call is one short request, so that it passes proxies and firewalls. The
+ * client stays with the endpoint that last responded, and moves to the next on failure.
  */
 public final class PeerSiteClient implements AutoCloseable {
     private static final Pattern REASON = Pattern.compile("<Message>([^<]*)</Message>");
-    /** What an administration port answers, or any other server. */
+    /** The statuses with which an admin port or an unrelated server responds. */
     private static final Set<Integer> OTHER_PORT = Set.of(400, 401, 404, 405, 415);
     private static final Duration CONNECT = Duration.ofSeconds(5);
 
-    /** What the S3 port takes of a call; a site that listens gets the same as an answer. */
+    /** Equals the S3 port's limit for a call, because a polling site receives requests as responses. */
     static final int MAX_ANSWER = 16 << 20;
-    /** Whoever answers at the address may lack the secret, which shows at the end of an answer only. So all that come at once have this. */
+    /** Bounds the memory of all concurrent responses, since a response is authenticated only once it is complete. */
     private static final int ALL_ANSWERS = MAX_ANSWER
             + Math.max(MAX_ANSWER, Message.Pieces.STREAMS * Message.Pieces.MAX_BYTES);
-    /** What a part of an answer takes of the heap, however short it is. */
+    /** The minimum heap cost of one part of a response. */
     private static final int LEAST_PART = 64;
-    /** Of a refusal, which is for a person. */
+    /** Only this much of an error response is searched for its message. */
     private static final int REFUSAL = 4 << 10;
 
-    /** The first call after a start of the other site is told its session; another one may come in between. */
+    /** The first call after the peer restarts only learns its session, and another call may intervene. */
     private static final int TRIES = 3;
-    /** How an answer begins. */
+    /** The first byte of a response says whether the call was executed. */
     private static final byte NOT_NEW = 0;
     private static final byte DONE = 1;
 
@@ -73,7 +73,7 @@ public final class PeerSiteClient implements AutoCloseable {
         this.key = key;
     }
 
-    /** Nobody has heard the call. */
+    /** The connection failed, so the call was not delivered. */
     private static final class Unreachable extends IOException {
         Unreachable(URI endpoint, Throwable cause) {
             super(endpoint + " cannot be reached", cause);
@@ -111,7 +111,7 @@ public final class PeerSiteClient implements AutoCloseable {
         throw new IOException(endpoint + " rejects this request as a replay; is there a second site that calls it?");
     }
 
-    /** What comes back when a call has been carried out. */
+    /** Builds the response to a call that was executed. */
     public static ByteBuffer[] done(ByteBuffer... message) {
         ByteBuffer[] answer = new ByteBuffer[message.length + 1];
         answer[0] = ByteBuffer.wrap(new byte[]{DONE});
@@ -119,7 +119,7 @@ public final class PeerSiteClient implements AutoCloseable {
         return answer;
     }
 
-    /** What comes back when a call was not new, so that nothing was done: where calls go on. */
+    /** Builds the response to a replayed or stale call, with the sequence at which to continue. */
     public static ByteBuffer goOnAt(Place next) {
         return ByteBuffer.allocate(1 + 2 * Long.BYTES).put(NOT_NEW).putLong(next.session()).putLong(next.number())
                 .flip();
@@ -131,7 +131,7 @@ public final class PeerSiteClient implements AutoCloseable {
         return taken;
     }
 
-    /** Several calls may be told at once. */
+    /** Adopts the peer's sequence unless a concurrent call has already advanced past it. */
     private synchronized void goOn(Place there) {
         if (there.session() != next.session() || there.number() > next.number()) {
             next = there;
@@ -203,30 +203,33 @@ public final class PeerSiteClient implements AutoCloseable {
         }
     }
 
-    /** Waits for the whole answer. The client's own time limit ends with the head, and a body may never end. */
+    /** Waits for the whole response. The HTTP client's timeout covers only the headers, and a body may never end. */
     private int statusOf(URI endpoint, HttpRequest request, Body body, Duration timeout) throws IOException {
         CompletableFuture<HttpResponse<Void>> answer = http.sendAsync(request,
                 HttpResponse.BodyHandlers.ofByteArrayConsumer(body));
         try {
-            // A message may come when the head was waited for as long as is usual, and then takes its time on a slow line.
+            // Allow twice the timeout: a long poll may use one for the headers, and a slow link another for the body.
             return answer.get(2 * timeout.toMillis(), TimeUnit.MILLISECONDS).statusCode();
         } catch (TimeoutException e) {
-            throw new IOException(endpoint + " began to answer and did not end", e);
+            throw new IOException(endpoint + " timed out while sending its response", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted, since the appliance stops", e);
+            throw new IOException("interrupted because the appliance is shutting down", e);
         } catch (ExecutionException e) {
             Throwable cause = e.getCause();
             if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
                 throw new Unreachable(endpoint, e);
             }
-            throw new IOException(endpoint + " gave no good answer: " + (cause == null ? "" : cause.getMessage()), e);
+            throw new IOException(endpoint + " sent no valid response: " + (cause == null ? "" : cause.getMessage()), e);
         } finally {
             answer.cancel(true);
         }
     }
 
-    /** Takes memory for what has come, not for what is announced, and gives it back when it is closed. */
+    /**
+     * Collects a response. It reserves memory for the bytes received rather than those announced, and releases it on
+     * close.
+     */
     private final class Body implements Consumer<Optional<byte[]>>, AutoCloseable {
         private final List<byte[]> parts = new ArrayList<>();
         private int size;
@@ -238,7 +241,7 @@ public final class PeerSiteClient implements AutoCloseable {
             int more = part.map(some -> some.length).orElse(0);
             if (closed || size + more > MAX_ANSWER || !room.tryAcquire(Math.max(more, LEAST_PART))) {
                 throw new IllegalStateException(
-                        "an answer has at most " + MAX_ANSWER + " bytes, and all at once have " + ALL_ANSWERS);
+                        "a response may have at most " + MAX_ANSWER + " bytes, and all concurrent responses at most " + ALL_ANSWERS);
             }
             part.ifPresent(parts::add);
             size += more;

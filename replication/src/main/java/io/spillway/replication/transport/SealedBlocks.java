@@ -12,12 +12,11 @@ import javax.crypto.spec.SecretKeySpec;
 import io.spillway.replication.transport.PairKey.SealException;
 
 /**
- * Seals one message with a key of its own, by AES-GCM in blocks. A block's nonce says which one it is and whether it is the last,
- * so none can be moved or cut off.
+ * Encrypts one message under its own key, with AES-GCM in blocks. A block's nonce holds its index and whether it is the
+ * last, so blocks cannot be reordered or truncated.
  *
- * <p>
- * Java is slow with AES-GCM until it has compiled it, which depends on how often that was called, and not on how much there was to do: 20 ms
- * for a MiB, and half a millisecond then. With blocks of this size that takes 16 MiB; a message in one piece would need a GiB.
+ * <p>AES-GCM takes 20 ms per MiB until the JIT has compiled it, and 0.5 ms afterwards. Compilation depends on the
+ * number of calls: these small blocks reach it after 16 MiB, whereas whole messages would need a GiB.
  */
 final class SealedBlocks {
     private static final int CLEAR = 4 << 10;
@@ -35,8 +34,8 @@ final class SealedBlocks {
     }
 
     /**
-     * @param before stands before the message, as it is
-     * @param message in parts, which stay as they are
+     * @param before a prefix that is not encrypted
+     * @param message the message's parts, which are not modified
      */
     static byte[] seal(byte[] key, byte[] before, ByteBuffer... message) {
         Sealing sealing = new Sealing(key, message);
@@ -47,7 +46,7 @@ final class SealedBlocks {
 
     /** A message that is sealed part by part while it is sent. A whole sealed copy would live long enough to cause full collections. */
     static final class Sealing {
-        /** Of what a write finds no room for, the system copies all again the next time. */
+        /** Parts are small, because the unsent rest of a partial socket write is copied again each time. */
         static final int PART = 32 * BLOCK;
 
         private final byte[] key;

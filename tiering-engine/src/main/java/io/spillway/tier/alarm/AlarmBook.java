@@ -19,23 +19,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The alarms that stand. Each is logged when it is first raised, not again while it stands. What caused an alarm is in
- * the journal or in a target, so alarms are kept in memory and rise again after a restart.
+ * The active alarms. Each is logged once, when first raised. They are kept only in memory: their causes persist in the
+ * journal or a target, and raise them again after a restart.
  */
 public final class AlarmBook {
-    /** An operator reads no more; the oldest go first, since what is still wrong raises its alarm again. */
+    /** An operator reads no more than this. Evicting an alarm is safe, because a lasting fault raises it again. */
     static final int LIMIT = 1000;
-    /** Of the objects that have the same trouble, such as those of a pack, the log names so many. */
+    /** The log names at most this many objects with the same fault, such as those of one pack. */
     private static final int NAMED = 10;
     private static final Logger LOG = LoggerFactory.getLogger(AlarmBook.class);
 
     private final Clock clock;
     private final Map<String, Alarm> standing = new LinkedHashMap<>();
-    /** Of the alarms about versions of objects, by subject. */
+    /** The object versions that have alarms, by alarm subject. */
     private final Map<String, Version> versions = new HashMap<>();
-    /** The subjects among those whose remote copy has failed its checksums. */
+    /** The alarm subjects of versions whose remote bytes failed their checksums. */
     private final Set<String> corruptInTarget = new HashSet<>();
-    /** By subject, for {@link #sinceFirstSeen}. */
+    /** Records when each subject was first seen, for {@link #sinceFirstSeen}. */
     private final Map<String, Instant> firstSeen = new HashMap<>();
 
     /** A version of an object that has an alarm. */
@@ -68,7 +68,7 @@ public final class AlarmBook {
                 firstSeen.computeIfAbsent(alarm.subject(), _ -> alarm.since()), alarm.times())).toList();
     }
 
-    /** Answers whether it is new. */
+    /** Adds or updates an alarm, and returns whether it is new. */
     private boolean stands(String subject, String message) {
         Alarm known = standing.get(subject);
         standing.put(subject, known == null
@@ -83,7 +83,10 @@ public final class AlarmBook {
         return known == null;
     }
 
-    /** The oldest of the most that are alike: thousands of objects may have one trouble, which must not hide another. */
+    /**
+     * Returns the oldest subject of the largest group of similar alarms, so that one fault in thousands of objects
+     * cannot hide another.
+     */
     private String leastMissed() {
         Map<String, List<String>> alike = new LinkedHashMap<>();
         standing.forEach(
@@ -100,7 +103,7 @@ public final class AlarmBook {
         raise(new Version(move.container(), move.generation()), message);
     }
 
-    /** Raises an alarm about a version, which goes with it. */
+    /** Raises an alarm about a version. The alarm ends when the version is deleted. */
     public synchronized void raise(Version version, String message) {
         long alike = versions.keySet().stream().map(standing::get)
                 .filter(other -> other != null && other.message().equals(message)).count();
@@ -123,12 +126,10 @@ public final class AlarmBook {
                 : Optional.empty();
     }
 
-    /** The version was moved or released. */
     public void clear(Intent move) {
         clear(new Version(move.container(), move.generation()));
     }
 
-    /** The version is in order again, or gone. */
     public void clear(Version version) {
         clear(version.subject());
     }
@@ -137,7 +138,6 @@ public final class AlarmBook {
         return Optional.ofNullable(standing.get(subject));
     }
 
-    /** Those that have alarms. */
     public synchronized List<Version> versions() {
         return List.copyOf(versions.values());
     }
@@ -146,11 +146,11 @@ public final class AlarmBook {
         versions.remove(subject);
         corruptInTarget.remove(subject);
         if (standing.remove(subject) != null) {
-            LOG.info("{}: all right again", subject);
+            LOG.info("{}: alarm cleared", subject);
         }
     }
 
-    /** Oldest first. Objects that have the same trouble, such as those of one pack, are told of together. */
+    /** Returns the active alarms, oldest first. Objects with the same fault are merged into one alarm. */
     public synchronized List<Alarm> standing() {
         Map<String, List<Alarm>> alike = new LinkedHashMap<>();
         for (Alarm alarm : standing.values()) {
@@ -165,7 +165,7 @@ public final class AlarmBook {
                 line(first.message()), first.since(), alike.stream().mapToLong(Alarm::times).sum(), first.unreachable());
     }
 
-    /** An alarm is one row of a list, and clients choose the names in it. */
+    /** Replaces line breaks, because an alarm is one row of a list and contains names that clients chose. */
     private static String line(String text) {
         return text.replaceAll("\\R", "?");
     }

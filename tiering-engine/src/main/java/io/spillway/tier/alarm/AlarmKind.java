@@ -147,7 +147,7 @@ record AlarmKind(AlarmNotice.Severity severity, Pattern subject, String link, St
             new AlarmKind(WARNING, "transfer (\\S+)", "/transfers/$1",
                     "$0 is blocked", "Correct the cause; it resumes automatically"),
             new AlarmKind(WARNING, "(webhook \\S+), missed events", "/settings/webhooks",
-                    "$1 has missed events for good", "Review its failures; a test clears this alarm"),
+                    "$1 has permanently missed events", "Review its failures; a test clears this alarm"),
             new AlarmKind(WARNING, "(webhook [^,]+)(?:, late events)?", "/settings/webhooks",
                     "events for $1 are delayed", "Check the receiver, and send a test event"),
             new AlarmKind(WARNING, "(function .+), dead letters", "/functions",
@@ -156,7 +156,7 @@ record AlarmKind(AlarmNotice.Severity severity, Pattern subject, String link, St
                     "events for $1 are delayed", "Check its logs, and its account's quota"),
             new AlarmKind(WARNING, "(?:access logs|inventory .+) of bucket (\\S+)", "/objects/$1/settings",
                     "$0 cannot be delivered", "Check the destination bucket and its policy"),
-            // From a node of a later release.
+            // This catches unknown subjects, which a node of a later release may send.
             new AlarmKind(WARNING, ".*", "/alerts",
                     "$0 needs attention", "See the cause, and the node's log"));
     // spotless:on

@@ -29,7 +29,10 @@ public record AlarmNotice(Alarm alarm, Severity severity, String effect, String 
         return new AlarmNotice(alarm, measured, measuredEffect, remedy, link);
     }
 
-    /** Most messages continue their subject. Those of audits stand alone. */
+    /**
+     * Returns the alarm's message prefixed with its subject, except for audit messages, which are complete by
+     * themselves.
+     */
     public String cause() {
         return alarm.subject().matches("objects (of|moved) .*")
                 ? alarm.message()

@@ -1,6 +1,6 @@
 /**
- * What an operator has to see: conditions that are raised once, stay until they are cleared, and are counted. Bytes,
- * targets and intents are not known here.
+ * Alarms: conditions that need an operator, are counted, and stay active until cleared. This package does not access
+ * data or targets.
  */
 @NullMarked
 package io.spillway.tier.alarm;

@@ -14,11 +14,11 @@ import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 
 /**
- * A restore that was asked for.
+ * A requested restore from an archive storage class.
  *
- * @param days that somebody wants the bytes for
- * @param asked days that the target has been asked for; fewer if somebody wanted more while it was at it
- * @param end until when the bytes can be read; empty while the target is at it
+ * @param days how long the bytes should stay readable
+ * @param asked the days requested from the target; fewer if a client extended the restore while it was running
+ * @param end when the restored copy expires; empty while the restore is running
  */
 record ArchiveRestore(Subject subject, Instant begun, int days, int asked, Speed speed, Optional<Instant> end) {
     private static final String NOTHING = "-";
@@ -28,7 +28,7 @@ record ArchiveRestore(Subject subject, Instant begun, int days, int asked, Speed
             restore -> List.of(restore.begun, restore.days, restore.asked, restore.speed.name(),
                     restore.end.map(Instant::toString).orElse(NOTHING)));
 
-    /** One remote object, exactly. */
+    /** Identifies one generation of a remote object. */
     record Subject(String target, String fingerprint, String key, Optional<String> version, Optional<String> etag) {
         static Subject of(RemoteCopy copy) {
             return new Subject(copy.target(), copy.fingerprint(), copy.key(), copy.version(), copy.etag());
@@ -38,7 +38,7 @@ record ArchiveRestore(Subject subject, Instant begun, int days, int asked, Speed
             return new Subject(remote.target(), remote.fingerprint(), remote.key(), remote.version(), remote.etag());
         }
 
-        /** In one word for each part. */
+        /** Encodes the fields as space-separated words. */
         String name() {
             return String.join(" ", word(target), fingerprint, word(key),
                     version.map(ArchiveRestore::word).orElse(NOTHING), etag.map(ArchiveRestore::word).orElse(NOTHING));
@@ -67,7 +67,7 @@ record ArchiveRestore(Subject subject, Instant begun, int days, int asked, Speed
         return word.equals(NOTHING) ? Optional.empty() : Optional.of(text(word));
     }
 
-    /** A dash alone is nothing, so one in a text is written as its code. */
+    /** Escapes dashes too, because a lone dash marks an absent value. */
     private static String word(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("-", "%2D");
     }

@@ -42,48 +42,47 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The restores of remote objects, each in a text that all nodes have: whichever of them a client asks, all tell the same. Each is
- * asked for once, and then the node that works asks the target whether it is done, at first often and later every half an hour.
+ * Tracks archive restores in the replicated state store, so that all nodes report the same status. Each restore is
+ * requested once. The leader then polls the target, backing off to every half hour.
  */
 public final class ArchiveRestores {
     /** An archive of a hundred million small objects has 25,000 packs. */
     private static final int MOST = 200_000;
     private static final int BYTES = 1000;
     /**
-     * For so long copies are asked for that the appliance reads itself: those that are wanted together may be very many. A
-     * slower restore costs less, and whoever is in a hurry has asked for a faster one before.
+     * The lifetime of restored copies that the appliance reads itself; it is long because very many may be needed
+     * together. They use the cheapest speed, since an urgent caller has already requested a faster one.
      */
     private static final int DAYS = 7;
-    /** How long such a copy stays. */
     public static final Duration KEPT = Duration.ofDays(DAYS);
     private static final Speed SPEED = Speed.BULK;
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveRestores.class);
     private static final Duration FIRST_LOOK = Duration.ofSeconds(5);
     private static final Duration LONGEST_REST = Duration.ofMinutes(30);
-    /** After a refusal nothing more is asked of the target for a while: thousands of objects may wait for the same. */
+    /** Restore requests pause after a refusal, because thousands of objects may be waiting for the same target. */
     private static final Duration REFUSED = Duration.ofMinutes(1);
-    /** Each time costs a listing in a target that needs it. */
+    /** Each expiry pass costs a listing in targets that need it. */
     private static final Duration EXPIRE_EVERY = Duration.ofHours(6);
     private static final long NEARLY_A_DAY = 22;
     private static final int LOCKS = 64;
-    /** To read all of them again takes so much of the time at most. */
+    /** After reloading all restores, the cache waits this many times as long as the reload took. */
     private static final int PART_READING = 20;
 
     private final Targets targets;
     private final AlarmBook alarms;
     private final InstantSource clock;
     private final TypedTable<ArchiveRestore> rows;
-    /** All of them, as they were when they were last read here, with what this node has changed since. */
+    /** All restores as last loaded, plus this node's changes since. */
     private final Map<Subject, ArchiveRestore> known = new ConcurrentHashMap<>();
     private volatile Instant nextExpiry = Instant.MIN;
     private long readAgain = System.nanoTime();
-    /** When the target is to be asked again whether a restore is done; at once after a start. */
+    /** When to poll each restore next. After a restart, all are due. */
     private final Map<Subject, Instant> looks = new ConcurrentHashMap<>();
-    /** Until when nothing is asked of a target at a speed that it refused; S3 refuses the quickest one when many want it. */
+    /** When the backoff ends for each refused target and speed. S3 refuses expedited restores under high demand. */
     private final Map<Quickness, Instant> refused = new ConcurrentHashMap<>();
     private final AtomicLong done = new AtomicLong();
     private final AtomicBoolean doneAside = new AtomicBoolean();
-    /** Those that are known take an eighth of the memory at most. */
+    /** The cache uses at most an eighth of the heap. */
     private final int most = (int) Math.min(MOST, Runtime.getRuntime().maxMemory() / 8 / BYTES);
     private final Object[] locks = IntStream.range(0, LOCKS).mapToObj(_ -> new Object()).toArray();
 
@@ -96,26 +95,28 @@ public final class ArchiveRestores {
         this.rows = ArchiveRestore.ROWS.in(texts);
     }
 
-    /** What is known of the remote object that this copy is in; nobody is asked. */
+    /** Returns the recorded restore status of the remote object, without calling the target. */
     public Optional<Restoration> find(RemoteCopy copy) {
         return find(Subject.of(copy)).map(ArchiveRestores::told);
     }
 
     /**
-     * Has it made readable for so many days at least, as a client wishes. Answers what there was before. Clients have half of
-     * the room, so that recalls find some.
+     * Requests a restore for at least the given days, and returns the previous status. Clients may use half of the
+     * restore slots, which leaves the rest for recalls.
      */
     public Optional<Restoration> ask(RemoteCopy copy, int days, Speed speed) throws ObjectStoreException {
         requireRoom(Subject.of(copy), most / 2);
         return ask(Subject.of(copy), days, speed).map(ArchiveRestores::told);
     }
 
-    /** The same for a recall, which has all of the room. */
+    /** Requests a restore for a recall, which may use all restore slots. */
     public void hurry(RemoteCopy copy, Speed speed) throws ObjectStoreException {
         ask(Subject.of(copy), DAYS, speed);
     }
 
-    /** The same for bytes that are read only later, if they need it. Recalls and clients find room beside these. */
+    /**
+     * Requests a restore, if needed, for bytes that will be read later. It leaves slots free for recalls and clients.
+     */
     public void ahead(RemoteCopy copy) throws ObjectStoreException {
         Subject subject = Subject.of(copy);
         if (find(subject).isEmpty() && isNeeded(copy)) {
@@ -124,19 +125,18 @@ public final class ArchiveRestores {
         }
     }
 
-    /** Whether it can be read now; if nobody has asked for that yet, this does. */
+    /** Requests a restore unless one exists, and returns whether the bytes are readable now. */
     public boolean prepare(RemoteCopy copy) throws ObjectStoreException {
         return prepare(Subject.of(copy));
     }
 
-    /** The same of a whole remote object. */
     public boolean prepare(RemoteObject remote) throws ObjectStoreException {
         return prepare(Subject.of(remote));
     }
 
     /**
-     * Whether bytes have to be restored before they are read. Of two targets, the one that reads at once may be lost or away, and
-     * a target may have got its class after the bytes came. So that is known only once somebody reads.
+     * Returns whether the bytes must be restored before a read. Only a test read can tell: a pair's online member may
+     * be unavailable, or the target's storage class may have changed since the upload.
      */
     public boolean isNeeded(RemoteCopy copy) throws ObjectStoreException {
         Subject subject = Subject.of(copy);
@@ -152,7 +152,7 @@ public final class ArchiveRestores {
         } catch (CloudException.Archived _) {
             return true;
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt _) {
-            // Whoever reads it is told what is wrong.
+            // The actual read reports the error.
             return false;
         } catch (CloudException e) {
             throw new ObjectStoreException.Unavailable("target " + copy.target() + ": " + e.getMessage(), REFUSED, e)
@@ -173,12 +173,11 @@ public final class ArchiveRestores {
         return find(subject).flatMap(ArchiveRestore::end).isPresent();
     }
 
-    /** How many the targets are at. */
     public long underWay() {
         return known().values().stream().filter(restore -> restore.end().isEmpty()).count();
     }
 
-    /** How many this target is at, alone or as one of a pair. */
+    /** Counts the running restores in a target, including those of its pairs. */
     public long underWay(String target) {
         return known().values().stream().filter(
                 restore -> restore.end().isEmpty()
@@ -186,17 +185,16 @@ public final class ArchiveRestores {
                 .count();
     }
 
-    /** How many have been done since the start. */
+    /** Returns the number of restores completed since startup. */
     public long done() {
         return done.get();
     }
 
-    /** Another node has found that some are done. */
     public void doneElsewhere() {
         done.incrementAndGet();
     }
 
-    /** The object's bytes are here again, so that nobody needs what was restored for it alone. */
+    /** Drops the restore record of a recalled object, unless other objects share its pack. */
     public void recalled(RemoteCopy copy) {
         boolean shared = targets.find(copy.target())
                 .filter(target -> target.fingerprint().equals(copy.fingerprint()))
@@ -206,7 +204,7 @@ public final class ArchiveRestores {
         }
     }
 
-    /** One that stays by mistake is over some day. */
+    /** Deletes a restore record. Failure is harmless, because the record expires eventually. */
     private void forget(Subject subject) {
         known.remove(subject);
         looks.remove(subject);
@@ -215,11 +213,11 @@ public final class ArchiveRestores {
                 rows.delete(subject.name());
             }
         } catch (ObjectStoreException e) {
-            LOG.warn("the restore of {} is forgotten later: {}", subject.key(), e.getMessage());
+            LOG.warn("could not delete the restore record of {}; will retry: {}", subject.key(), e.getMessage());
         }
     }
 
-    /** Other nodes add some too. */
+    /** Returns the cached restores, reloading them periodically because other nodes add some too. */
     private synchronized Map<Subject, ArchiveRestore> known() {
         long begun = System.nanoTime();
         if (begun - readAgain >= 0) {
@@ -230,7 +228,7 @@ public final class ArchiveRestores {
                 found.add(subject);
                 refresh(subject, before.get(subject), restore);
             });
-            // What was added meanwhile is not old.
+            // Entries added during the reload are kept.
             before.keySet().removeAll(found);
             before.forEach(known::remove);
             long now = System.nanoTime();
@@ -265,8 +263,8 @@ public final class ArchiveRestores {
                 keep(new ArchiveRestore(subject, now, days, days, speed, Optional.empty()));
                 lookAside(subject);
             } else if (before.get().end().isPresent()) {
-                // Others in the same pack may want it for longer than this one does. Who asks for one after the other does not
-                // mean a few hours more.
+                // Never shorten a restore that other objects in the pack may need, and do not extend one by only a few
+                // hours.
                 if (now.plus(Duration.ofHours(days * NEARLY_A_DAY)).isAfter(before.get().end().get())) {
                     request(subject, days, speed);
                     keep(new ArchiveRestore(subject, now, days, days, speed, before.get().end()));
@@ -292,13 +290,13 @@ public final class ArchiveRestores {
                     + " some of them are done", LONGEST_REST);
         }
         if (all.size() >= most) {
-            // The targets know those that are done as well.
+            // A completed restore can be evicted, because its target still knows it.
             all.values().stream().filter(restore -> restore.end().isPresent()).findAny()
                     .ifPresent(restore -> forget(restore.subject()));
         }
     }
 
-    /** Asks the targets whether they are done, where it is time to. Answers whether some are. */
+    /** Polls the restores that are due, and returns whether any has completed. */
     public boolean look() {
         Instant now = clock.instant();
         boolean done = doneAside.getAndSet(false);
@@ -315,7 +313,7 @@ public final class ArchiveRestores {
                     try {
                         done |= look(subject);
                     } catch (ObjectStoreException _) {
-                        // It has become an alarm, and is looked at again.
+                        // The failure has raised an alarm, and the next poll retries.
                     }
                 }
             }
@@ -323,7 +321,7 @@ public final class ArchiveRestores {
         return done;
     }
 
-    /** Has the targets remove restored copies whose time is over, a few times a day. */
+    /** Deletes expired restored copies from the targets, a few times a day. */
     public void expireCopies() {
         Instant now = clock.instant();
         if (now.isBefore(nextExpiry)) {
@@ -345,7 +343,7 @@ public final class ArchiveRestores {
         }
     }
 
-    /** Whoever asked does not wait for it, and the next look at all tells that it is done. */
+    /** Polls one restore, and leaves its completion for the next full poll to report. */
     private void lookAside(Subject subject) throws ObjectStoreException {
         if (look(subject)) {
             doneAside.set(true);
@@ -406,10 +404,10 @@ public final class ArchiveRestores {
         }
     }
 
-    /** A remote object where it stands. */
+    /** A remote object and the store that holds it. */
     private record Held(CloudStore store, ExactRef ref) {}
 
-    /** Of two targets one is enough, such as after a restore of the node from that one. */
+    /** Locates the object. One member of a pair is enough, as after disaster recovery from that member. */
     private Held held(Subject subject) throws ObjectStoreException {
         return Stream.concat(Stream.of(subject.target()), TargetRecords.members(subject.target()).stream())
                 .flatMap(name -> targets.find(name).stream())

@@ -1,6 +1,6 @@
 /**
- * Remote objects in archive classes, such as S3's GLACIER: asks the target to make them readable, once for each, however many
- * objects share it, and remembers for how long they are. Who wants the bytes, and what becomes of them, is not known here.
+ * Restores remote objects from archive classes such as S3's GLACIER, once per remote object however many objects share
+ * it, and tracks how long they stay readable. This package does not read the bytes.
  */
 @NullMarked
 package io.spillway.tier.archive;

@@ -13,11 +13,11 @@ import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditReport.Trouble;
 import io.spillway.tier.backup.ClusterFolders;
 
-/** One alarm for each cause and target, however many objects it concerns. */
+/** Raises one audit alarm per cause and target, however many objects are affected. */
 final class AuditAlarms {
     private final AlarmBook book;
     private final ClusterId cluster;
-    /** What was told of each subject, so that it is told again only when it has changed. */
+    /** The last message of each subject, so that an alarm is raised again only when it changes. */
     private final Map<String, String> told = new HashMap<>();
 
     AuditAlarms(AlarmBook book, ClusterId cluster) {
@@ -25,7 +25,7 @@ final class AuditAlarms {
         this.book = book;
     }
 
-    /** Raises what is wrong now, and clears what is not any more. */
+    /** Raises alarms for the current findings, and clears the others. */
     void tell(String target, List<Trouble> troubles, AuditReport report) {
         for (Cause cause : Cause.values()) {
             tell(switch (cause) {
@@ -61,7 +61,11 @@ final class AuditAlarms {
                 .orElse("To see what they hold, follow \"Orphans\" in the recovery manual");
     }
 
-    /** @param why an audit cannot get through; empty if it can */
+    /**
+     * Raises or clears the alarm for a blocked audit.
+     *
+     * @param why the cause; empty if the audit can continue
+     */
     void stopped(String target, Optional<String> why) {
         tell("audit of target " + target, why.map(reason -> "cannot finish: " + reason
                 + ". It is retried automatically; until then, missing or altered objects there go undetected"));

@@ -24,12 +24,12 @@ import io.spillway.tier.target.TargetWatch;
 import io.spillway.tier.target.Targets;
 
 /**
- * What the audit asks and tells.
+ * The audit's dependencies.
  *
- * @param reader of objects, at the pace of their targets
- * @param scratch a folder for files that nobody needs after a restart
- * @param texts in which it is kept how audits stand
- * @param ourTurn whether this node works, and not another one
+ * @param reader reads objects within their targets' rate limits
+ * @param scratch a folder for temporary files
+ * @param texts stores the audits' progress
+ * @param ourTurn whether this node is the leader
  */
 public record AuditPorts(RemoteObjects objects, Candidates candidates, Transitions transitions, Garbage garbage,
         Metachunks metachunks, ObjectReader reader, LocalChunks chunks, IntentJournal journal, Targets targets,

@@ -8,42 +8,42 @@ import java.util.Optional;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 
 /**
- * How the audit of a target stands, or how its last one ended.
+ * The status of a target's current or last audit.
  *
- * @param began when its budget began; empty if there was no audit yet
- * @param ended when the last audit came to its end
- * @param waits why the present one does not go on now
- * @param examples the first one of what a figure counts
- * @param troubles with what versions need, as they stand now
+ * @param began when its budget period began; empty before the first audit
+ * @param ended when the last audit finished
+ * @param waits why the current audit is waiting
+ * @param examples the first key that each figure counted
+ * @param troubles the current faults in referenced remote objects
  */
 public record AuditReport(String target, boolean over, Optional<Instant> began, Optional<Instant> ended,
         Optional<String> waits, Map<Figure, Long> figures, Map<Figure, String> examples, List<Trouble> troubles) {
-    /** What an audit counts. */
+    /** Lists the counters of an audit. */
     public enum Figure {
         /** Calls to the target. */
         REQUESTS, BYTES_READ,
         /** Remote objects that versions need. */
         OBJECTS, BYTES,
-        /** Those of them whose digest was asked for, of which a part was read, and that were read whole. */
+        /** The referenced objects verified by digest, by a sample read, and by a full read. */
         DIGESTS, SAMPLES, WHOLE,
-        /** Objects of users that were moved anew, since their copy was not in order and their local bytes were. */
+        /** Objects uploaded again from intact local bytes, because their remote bytes were bad. */
         MOVED_ANEW,
-        /** Remote objects of a pair that were missing or altered in one target, and were written anew from the other. */
+        /** Remote objects that were missing or altered in one target of a pair, and were repaired from the other. */
         REPAIRED,
         /** Remote objects that Spillway once wrote and nothing refers to. */
         UNOWNED, UNOWNED_BYTES,
         /** Remote objects that somebody else has put there. */
         FOREIGN, FOREIGN_BYTES,
-        /** Remote objects that were proven, and that the target keeps locked for longer than {@code tier.erase-within}. */
+        /** Verified remote objects that the target locks for longer than {@code tier.erase-within}. */
         LOCKED,
         /** Remote objects that nobody needs and that the target refuses to remove, such as locked ones. */
         REFUSED
     }
 
     /**
-     * Remote objects that are not in order, for one cause.
+     * The remote objects that failed verification for one cause.
      *
-     * @param versions that need them
+     * @param versions how many versions refer to them
      * @param example the key of the first one
      * @param remedy how to undelete one of them
      */

@@ -3,20 +3,20 @@ package io.spillway.tier.audit;
 import java.time.Duration;
 
 /**
- * How often each target is audited, and what that may cost.
+ * The interval and budget of audits.
  *
- * @param every {@code tier.audit-every}: from the beginning of one audit to that of the next
- * @param requests {@code tier.audit-requests}: that one target is asked in this time
- * @param bytes {@code tier.audit-bytes}: that are read from it
- * @param eraseWithin {@code tier.erase-within}: a longer lock is an alarm
+ * @param every {@code tier.audit-every}: the time between the starts of two audits
+ * @param requests {@code tier.audit-requests}: the maximum requests per target and interval
+ * @param bytes {@code tier.audit-bytes}: the maximum bytes read per target and interval
+ * @param eraseWithin {@code tier.erase-within}: a longer lock raises an alarm
  */
 public record AuditSettings(Duration every, long requests, long bytes, Duration eraseWithin) {
-    /** At S3's prices a dollar a month. */
+    /** The default budget costs about a dollar a month at S3's prices. */
     public static final AuditSettings DEFAULT = new AuditSettings(Duration.ofDays(30), 100_000, 10L << 30);
-    /** With less, an audit would not get beyond its first questions. */
+    /** With fewer requests, an audit would make no progress. */
     private static final long LEAST_REQUESTS = 10;
 
-    /** With the usual time for deleted bytes to leave. */
+    /** Uses the default erasure deadline. */
     public AuditSettings(Duration every, long requests, long bytes) {
         this(every, requests, bytes, Duration.ofDays(90));
     }

@@ -20,24 +20,24 @@ import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditReport.Trouble;
 import io.spillway.tier.target.Target;
 
-/** How the audit of one target stands, in texts that outlast a restart. Others may read it while it changes. */
+/** The persistent progress of one target's audit. It is thread-safe. */
 final class AuditState {
     private static final String BEGAN = "began";
     private static final String ENDED = "ended";
     private static final String REACHED = "reached";
     private static final String LOOK = "look";
     private static final String LOOKED = "looked";
-    /** When the listing began that is under way; absent if it leaves out a bucket. */
+    /** When the current listing began; absent if it skipped a bucket. */
     private static final String LISTING = "listing";
-    /** The same of the last one that came to its end. */
+    /** When the last complete listing began. */
     private static final String COMPARED = "compared";
-    /** A figure as it was when the last look began. */
+    /** Prefixes a figure's value at the start of the last listing-only pass. */
     private static final String BEFORE = "before ";
     private static final String DOUBTFUL = "doubtful ";
     private static final String EXAMPLE = "example ";
     private static final String UNDELETE = "undelete";
 
-    /** What each look counts anew. */
+    /** The figures that each listing counts from zero. */
     private static final Set<Figure> LISTED = EnumSet.of(Figure.OBJECTS, Figure.BYTES, Figure.UNOWNED,
             Figure.UNOWNED_BYTES, Figure.FOREIGN, Figure.FOREIGN_BYTES);
 
@@ -49,10 +49,10 @@ final class AuditState {
     private boolean requested;
 
     /**
-     * Takes up what was kept.
+     * Loads the saved state.
      *
-     * @param fingerprint of the target; what was kept of another one under its name is left aside
-     * @param texts as {@link #texts} answered them
+     * @param fingerprint the target's fingerprint; state of another target with the same name is ignored
+     * @param texts the rows that {@link #texts} returned
      */
     AuditState(String target, String fingerprint, Collection<String> texts) {
         this.target = target;
@@ -63,12 +63,14 @@ final class AuditState {
                 .forEach(line -> values.put(line[0], line[1]));
     }
 
-    /** Whether it is of the target that has the name now. */
     boolean isOf(Target now) {
         return now.name().equals(target) && now.fingerprint().equals(fingerprint);
     }
 
-    /** By name: one with the figures, and one for each container in doubt, since a lost target may have very many. */
+    /**
+     * Encodes the state as one row of figures and one row per suspect container, since a lost target may have very
+     * many.
+     */
     synchronized Map<String, String> texts() {
         Map<String, String> texts = new TreeMap<>();
         values.forEach((name, value) -> texts.merge(
@@ -77,7 +79,7 @@ final class AuditState {
         return texts;
     }
 
-    /** Begins a new audit. What the last one found doubtful stays so until it is proven. */
+    /** Begins a new audit. Suspect containers stay suspect until they are verified. */
     synchronized void begin(Instant now) {
         values.keySet().removeIf(name -> !name.startsWith(DOUBTFUL) && !name.equals(ENDED) && !name.equals(COMPARED));
         values.put(REACHED, "");
@@ -85,7 +87,7 @@ final class AuditState {
         renew(now);
     }
 
-    /** Begins to look through the target again, within the budget of the last audit, and without new proofs. */
+    /** Begins a listing-only pass, which uses the last audit's budget and makes no routine verifications. */
     synchronized void look(Instant now) {
         LISTED.forEach(this::forget);
         values.put(REACHED, "");
@@ -100,13 +102,12 @@ final class AuditState {
         return Optional.ofNullable(values.get(LISTING)).map(Instant::parse);
     }
 
-    /** What the last look has spent of requests or bytes; 0 if an audit came after it. */
+    /** Returns the requests or bytes that the last listing-only pass used; 0 if an audit followed it. */
     synchronized long ofLook(Figure figure) {
         String before = values.get(BEFORE + name(figure));
         return before == null ? 0 : count(figure) - Long.parseLong(before);
     }
 
-    /** Whether what is under way, or was the last, proves nothing by itself. */
     synchronized boolean isLook() {
         return values.containsKey(LOOK);
     }
@@ -136,7 +137,6 @@ final class AuditState {
         waits = Optional.empty();
     }
 
-    /** The audit stops for now. */
     synchronized void waits(String why) {
         waits = Optional.of(why);
     }
@@ -149,7 +149,7 @@ final class AuditState {
         return !values.containsKey(REACHED);
     }
 
-    /** When all of the target was listed last, by an audit or a look. */
+    /** Returns when the last full listing of the target ended. */
     synchronized Optional<Instant> listed() {
         return Stream.of(ENDED, LOOKED).flatMap(name -> Stream.ofNullable(values.get(name))).map(Instant::parse)
                 .max(Comparator.naturalOrder());
@@ -160,7 +160,7 @@ final class AuditState {
         values.remove(LISTING);
     }
 
-    /** All that versions pointed to at this time was compared with a listing afterwards. */
+    /** Returns when the last complete comparison of the metadata with a listing began. */
     synchronized Optional<Instant> compared() {
         return Optional.ofNullable(values.get(COMPARED)).map(Instant::parse);
     }
@@ -169,7 +169,7 @@ final class AuditState {
         return Optional.ofNullable(values.get(BEGAN)).map(Instant::parse);
     }
 
-    /** The key behind which an audit goes on; empty at its beginning. */
+    /** Returns the key after which the audit resumes; empty at the start. */
     synchronized String reached() {
         return values.getOrDefault(REACHED, "");
     }
@@ -186,13 +186,12 @@ final class AuditState {
         values.put(name(figure), Long.toString(count(figure) + more));
     }
 
-    /** Counts anew. */
     synchronized void forget(Figure figure) {
         values.remove(name(figure));
         values.remove(EXAMPLE + name(figure));
     }
 
-    /** Counts one, and keeps its key if it is the first. */
+    /** Increments a figure, and keeps the first key as its example. */
     synchronized void add(Figure figure, String key) {
         add(figure, 1);
         values.putIfAbsent(EXAMPLE + name(figure), key);
@@ -202,7 +201,7 @@ final class AuditState {
         return figure.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Notes that a container needs a remote object that is not in order. */
+    /** Records that a container refers to a remote object that failed verification. */
     synchronized void doubt(ContainerRef container) {
         values.put(DOUBTFUL + container, "");
     }

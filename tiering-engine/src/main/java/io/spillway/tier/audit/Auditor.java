@@ -34,9 +34,9 @@ import io.spillway.tier.target.UndeleteLookup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Audits each target when its time has come or somebody asks, one after the other, and raises an alarm for each cause. */
+/** Audits targets one at a time, on schedule or on request, and raises an alarm for each kind of fault. */
 public final class Auditor {
-    /** How late an audit by the clock may be; one that was cut short goes on as soon. */
+    /** How often to check for due or interrupted audits. */
     static final Duration LOOK = Duration.ofMinutes(10);
     private static final int ROWS = 500;
     private static final String NAME = "audit/";
@@ -70,16 +70,17 @@ public final class Auditor {
     }
 
     /**
-     * Asks for an audit now, with a new budget. One that was cut short goes on where it was.
+     * Requests an audit now, with a new budget. An interrupted audit resumes.
      *
-     * @return how it stands; empty if there is no such target now
+     * @return its status; empty if the target does not exist
      */
     public Optional<AuditReport> ask(String target) throws ObjectStoreException {
         // Each target of a pair has an audit of its own.
         Optional<Target> found = ports.targets().find(target).filter(one -> one.pair().isEmpty());
         if (found.isPresent()) {
             AuditState state = state(found.get());
-            // A look that is under way ends first: it has no aim that an audit could take over.
+            // A running listing-only pass finishes first, because it has no verification plan that an audit could
+            // continue.
             if (asked.add(target) && (state.isOver() || !state.isLook())) {
                 begin(state);
             }
@@ -145,7 +146,7 @@ public final class Auditor {
         }
     }
 
-    /** One that was asked for is not over before it has begun. */
+    /** Returns the audit's status. A requested audit counts as unfinished even before it starts. */
     private AuditReport report(AuditState state, String target) {
         AuditReport report = state.report(asked.contains(target));
         Optional<BackupCheck.Verdict> backups = ports.targets().find(target).map(ports.backups()::verdict)
@@ -158,7 +159,7 @@ public final class Auditor {
                 : report.waiting("it is paused; spillway job resume continues it");
     }
 
-    /** How the audits of all targets stand, by name. */
+    /** Returns the audit status of every target, ordered by name. */
     public List<AuditReport> reports() throws ObjectStoreException {
         List<AuditReport> reports = new ArrayList<>();
         for (String name : ports.targets().names().stream().sorted().toList()) {
@@ -171,10 +172,10 @@ public final class Auditor {
     }
 
     /**
-     * When a listing last found a remote object with its length, in both targets if it is in a pair. Nothing is kept of that for
-     * each object: a listing that misses one makes its proof fail.
+     * Returns when a listing last confirmed a remote object and its length, in both targets for a pair. This is not
+     * stored per object: a listing that misses one marks it as failed.
      *
-     * @return when that listing began; empty if the object came later, or its last proof failed
+     * @return when that listing began; empty if the object is newer, or its last verification failed
      */
     public Optional<Instant> listed(Held held) {
         List<Instant> listings = new ArrayList<>();
@@ -202,7 +203,9 @@ public final class Auditor {
                         .doubtful());
     }
 
-    /** Makes the audits that are due, or asked for, in this thread. The first look tells what is known: a start has enough to do. */
+    /**
+     * Runs the due and requested audits in this thread. To spare startup, the first call only reports stored findings.
+     */
     public void look() throws ObjectStoreException, InterruptedException {
         for (String name : ports.targets().names()) {
             look(name, () -> isPaused(name));
@@ -248,7 +251,7 @@ public final class Auditor {
         boolean wanted = asked.remove(target.name()) && !state.isOver();
         if (wanted) {
             state.request();
-            // Whoever asks for it may just have mended the target.
+            // The operator may have just repaired the target.
             ports.breaker().retry(target.name());
         }
         boolean packsDoubted = ports.backups().packsDoubtedSince(target.name()).isPresent();
@@ -268,7 +271,7 @@ public final class Auditor {
                 keep(target, state);
                 ports.backups().publishFindings(target);
             }
-            // Whoever waits for the end reads the troubles then.
+            // Finish only after the faults are set, because waiting callers read them at once.
             if (waits.isPresent()) {
                 state.waits(waits.get());
             } else {
@@ -283,7 +286,7 @@ public final class Auditor {
         tell(target.name(), state);
     }
 
-    /** What is wrong now with remote objects that versions need, by cause; what is needed no more is forgotten. */
+    /** Returns the current faults of referenced remote objects by cause, and clears containers that have none. */
     private List<Trouble> troubles(String target, AuditState state, Optional<UndeleteLookup> undelete)
             throws ObjectStoreException {
         Map<Cause, Trouble> troubles = new EnumMap<>(Cause.class);
@@ -339,7 +342,7 @@ public final class Auditor {
         long listing = Budget.listing(state.count(Figure.OBJECTS));
         return budget.allows(listing, 0) && state.listed().map(listed -> {
             Duration took = state.isLook() ? Duration.between(state.compared().orElse(listed), listed) : Duration.ZERO;
-            // Each listing proves again what is in doubt.
+            // Each listing verifies the suspect objects again.
             Duration rest = state.doubtful().isEmpty()
                     ? budget.betweenListings(Math.max(listing, state.ofLook(Figure.REQUESTS)),
                             state.ofLook(Figure.BYTES_READ), took)
@@ -348,7 +351,7 @@ public final class Auditor {
         }).orElse(true);
     }
 
-    /** Answers why it does not go on; empty at its end. */
+    /** Runs the audit, and returns why it had to stop; empty if it finished. */
     private Optional<String> audit(Target target, AuditState state, BooleanSupplier interrupted)
             throws InterruptedException, ObjectStoreException {
         state.continues();
@@ -384,7 +387,7 @@ public final class Auditor {
         alarms.stopped(target.name(), Optional.empty());
     }
 
-    /** A single time-out is everyday life; the second fault in a row is told. */
+    /** Records a failure. Single timeouts are normal, so only the second failure in a row raises an alarm. */
     private String stopped(Target target, Exception fault) {
         String why = String.valueOf(fault.getMessage());
         if (!stopped.add(target.name())) {
@@ -393,7 +396,7 @@ public final class Auditor {
         return why;
     }
 
-    /** Another node may have gone on with the audits since this one knew how they stand. */
+    /** Drops the cached state, because another leader may have continued the audits. */
     public void forget() {
         states.clear();
         told.clear();

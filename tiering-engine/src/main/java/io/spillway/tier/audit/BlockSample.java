@@ -26,19 +26,18 @@ import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.PackName;
 
 /**
- * Reads a block of a plain remote object and compares it with the checksum that the directory has. The block is one of some
- * object whose bytes are there alone.
+ * Verifies one block of an unencrypted remote object against its checksum in the directory. The block belongs to a
+ * version that is stored only there.
  */
 record BlockSample(AuditPorts ports) {
-    /** What is fetched for it. */
     static final int BYTES = 256 << 10;
-    /** Of the objects that moved together, which lie side by side in the journal too. */
+    /** How many adjacent intents to sample from. Objects that moved together are adjacent in the journal. */
     private static final int NEIGHBOURS = 500;
 
     /**
-     * Reads one, if an object is found for it.
+     * Reads one block, and returns false if no suitable version exists.
      *
-     * @throws ObjectStoreException.Damaged if the block has other bytes than were written
+     * @throws ObjectStoreException.Damaged on a checksum mismatch
      */
     boolean read(ContainerRef container, CloudKey key, RemoteObject object) throws ObjectStoreException, IOException {
         Optional<ContainerEntry> entry = ports.candidates().container(container);
@@ -78,7 +77,9 @@ record BlockSample(AuditPorts ports) {
                 : Optional.of(others.get(ports.random().nextInt(others.size())).generation());
     }
 
-    /** Otherwise the store may read it elsewhere. */
+    /**
+     * Returns whether the version is stored only in this remote object, so that a read cannot be served from elsewhere.
+     */
     private boolean isThereAlone(ContainerRef container, Generation version, RemoteObject object)
             throws ObjectStoreException {
         return ports.metachunks().of(container, version).filter(all -> all.stream()

@@ -7,12 +7,12 @@ import java.util.SortedMap;
 
 import io.spillway.tier.audit.AuditReport.Figure;
 
-/** What an audit may ask of its target. It is counted where it outlasts a restart. */
+/** Limits an audit's requests and bytes read. The counts survive a restart. */
 final class Budget {
-    /** What is missing in a target, or nobody's, is known after so long if the budget allows; and listings come no closer. */
+    /** Missing and orphaned objects are detected within this time, if the budget allows. */
     static final Duration LONGEST_REST = Duration.ofDays(1);
     private static final Duration SHORTEST_REST = Duration.ofMinutes(10);
-    /** Times as long as a listing took. */
+    /** The pause after a listing is this many times its duration. */
     private static final int RESTS = 50;
     /** A budget that cannot pay for a listing this often raises an alarm. */
     private static final Duration ALARM_INTERVAL = Duration.ofDays(7);
@@ -34,27 +34,26 @@ final class Budget {
         state.add(Figure.REQUESTS, 1);
     }
 
-    /** Counts bytes that are read. */
     void read(long bytes) {
         state.add(Figure.BYTES_READ, bytes);
     }
 
-    /** Whether there is enough for a proof that nobody needs to make. */
+    /** Returns whether the budget covers an optional verification. */
     boolean allows(long requests, long bytes) {
         return requestsLeft() >= requests && (bytes == 0 || bytesLeft() >= bytes);
     }
 
-    /** Requests that it takes to look through so many objects without proving any. */
+    /** Returns the requests needed to list this many objects. */
     static long listing(long objects) {
         return 5 + objects / Listed.PAGE;
     }
 
     /**
-     * From the end of one listing to the beginning of the next, so that all of them take a quarter of the budget.
+     * Returns the pause between listings that limits them to a quarter of the budget.
      *
-     * @param listing requests of one
-     * @param read bytes that it reads, of objects that do not stand as they should
-     * @param took the last one
+     * @param listing the requests per listing
+     * @param read the bytes that a listing reads to check suspect objects
+     * @param took the duration of the last listing
      */
     Duration betweenListings(long listing, long read, Duration took) {
         long paid = (long) (settings.every().toSeconds() * 4 * Math.max((double) listing / settings.requests(),
@@ -91,7 +90,7 @@ final class Budget {
         return settings.bytes() - state.count(Figure.BYTES_READ);
     }
 
-    /** Remote objects whose last proof was on the same day. */
+    /** Totals of the remote objects that were last verified on one day. */
     record SameDay(long objects, long bytes) {
         SameDay plus(long length) {
             return new SameDay(objects + 1, bytes + length);
@@ -99,23 +98,23 @@ final class Budget {
     }
 
     /**
-     * Which objects are proven by more than their listing: those with the oldest proofs, as far as the budget goes.
+     * Selects the least recently verified objects, as far as the budget allows.
      *
-     * @param day of the last proof up to which they are
-     * @param whole the part of them of which there are bytes enough to read every one
+     * @param day objects last verified up to this day are selected
+     * @param whole the fraction of them that can be read in full
      * @param ofLastDay how many objects of that day are verified; one day's uploads can exceed the whole budget
      */
     record Aim(long day, double whole, long ofLastDay) {}
 
     /**
-     * Chooses the aim.
+     * Plans which objects to verify.
      *
-     * @param listing requests that the rest of the audit needs in any case, and each look after it
-     * @param each requests that one proof takes
-     * @param onlyWhole whether a proof always reads all bytes
+     * @param listing the requests needed by this listing and each later one
+     * @param each the requests per verification
+     * @param onlyWhole whether verification always reads all bytes
      */
     Aim aim(SortedMap<Long, SameDay> days, long listing, int each, boolean onlyWhole) {
-        // Where there are too many objects even for daily looks, these take half of what there is.
+        // If even daily listings cost too much, they get half of the budget.
         long looks = Math.min(settings.every().dividedBy(betweenListings(listing, 0, Duration.ZERO)) * listing,
                 settings.requests() / 2 / listing * listing);
         long proofs = (requestsLeft() - listing - looks) / each;

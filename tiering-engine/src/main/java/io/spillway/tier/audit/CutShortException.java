@@ -1,6 +1,6 @@
 package io.spillway.tier.audit;
 
-/** An audit has to stop for now, and goes on later where it was; the message says why. */
+/** Suspends an audit, which later resumes at its cursor. The message gives the reason. */
 final class CutShortException extends Exception {
     CutShortException(String message) {
         super(message);

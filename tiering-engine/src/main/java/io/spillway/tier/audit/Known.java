@@ -28,7 +28,7 @@ import io.spillway.tier.target.Target;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All that the directory knows of a target: what versions point to, garbage, and what may be on its way. */
+/** All references from the directory to a target: versions, garbage notes and uploads in progress. */
 final class Known implements AutoCloseable {
     private static final int CONTAINERS = 100;
     private static final int ROWS = 500;
@@ -51,8 +51,8 @@ final class Known implements AutoCloseable {
     }
 
     /**
-     * Reads the directory. An object may go from a move to a note and from a note to a version meanwhile, and never back, so
-     * that in this order each is met at least once.
+     * Scans intents, then garbage notes, then versions. References only move in that direction, so the scan sees each
+     * at least once.
      */
     static Known of(AuditPorts ports, Target target, AuditState state, Path folder)
             throws ObjectStoreException, IOException, InterruptedException {
@@ -73,7 +73,7 @@ final class Known implements AutoCloseable {
         void read(ContainerRef container) throws ObjectStoreException, IOException, InterruptedException;
     }
 
-    /** What is unknown of a damaged bucket must not pass for nobody's. */
+    /** Scans one container. A failure marks the scan incomplete, so that its objects are not mistaken for orphans. */
     private void read(ContainerRef container, Part part)
             throws ObjectStoreException, IOException, InterruptedException {
         try {
@@ -127,10 +127,10 @@ final class Known implements AutoCloseable {
             for (GarbageNote note : page) {
                 switch (note) {
                     case GarbageNote.LocalChunks _,GarbageNote.ExpiredVersions _ -> {
-                        // On a volume, or still among the versions.
+                        // These notes refer to local chunks or to versions that are scanned later.
                     }
                     case GarbageNote.DeadBytes _ -> {
-                        // Versions point to it, so it is met with them.
+                        // Versions still refer to this pack, so their scan finds it.
                     }
                     case GarbageNote.RemoteBytes bytes -> {
                         perhaps(bytes.remote());
@@ -172,7 +172,10 @@ final class Known implements AutoCloseable {
         return target.exact(object).generation().toString();
     }
 
-    /** What the directory knows of an object, or of its copy if it is in a pair, as it stands in this target; empty if it is elsewhere. */
+    /**
+     * Returns the record of a remote object, or of its mirror, as it applies to this target; empty if it is stored
+     * elsewhere.
+     */
     static Optional<RemoteObjects.Held> own(Target target, RemoteObjects.Held held) {
         return target.own(held.object()).map(own -> new RemoteObjects.Held(held.id(), own, held.versions(), held.dead(),
                 target.evidence(held.object()).map(digest -> Proofs.evidence(digest, held.first().at()))
@@ -191,7 +194,7 @@ final class Known implements AutoCloseable {
         while (!page.isEmpty()) {
             for (RemoteObjects.Held object : page) {
                 if (object.versions() == 0) {
-                    // Garbage for now, or what an object on its way to another target may come back to.
+                    // This is garbage, or a previous location that a move between targets may roll back to.
                     perhaps(object.object());
                 } else {
                     Optional<RemoteObjects.Held> own = own(target, object);
@@ -199,7 +202,7 @@ final class Known implements AutoCloseable {
                         held(container, own.get());
                     }
                     if (isPaired(object.object())) {
-                        // A copy that was repaired is another one than the pointer names.
+                        // A repaired mirror has a different generation from the one in the pointer.
                         perhaps(object.object());
                     }
                 }
@@ -221,7 +224,7 @@ final class Known implements AutoCloseable {
         }
     }
 
-    /** Leaves out what an audit that goes on has passed. */
+    /** Adds the reference, unless a resumed audit has already passed its key. */
     private boolean add(Reference reference) throws IOException {
         boolean ahead = References.compare(reference.key(), state.reached()) > 0;
         if (ahead) {
@@ -230,22 +233,21 @@ final class Known implements AutoCloseable {
         return ahead;
     }
 
-    /** All that is known of the next key, in the order of the target's listing; nothing at the end. */
+    /** Returns the references to the next key in listing order; empty at the end. */
     List<Reference> next() throws IOException {
         return references.next();
     }
 
-    /** Of what versions point to, by the day of the last proof. */
+    /** Returns the totals of referenced objects by the day of their last verification. */
     SortedMap<Long, SameDay> days() {
         return days;
     }
 
-    /** How many remote objects versions point to. */
     long held() {
         return held;
     }
 
-    /** Whether all buckets could be read, so that what is not known here is nobody's. */
+    /** Returns whether all buckets were readable, so that unreferenced objects are orphans. */
     boolean isComplete() {
         return complete;
     }

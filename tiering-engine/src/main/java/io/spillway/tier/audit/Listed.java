@@ -13,9 +13,8 @@ import io.spillway.cloud.api.Listing.Item;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.tier.target.Target;
 
-/** What stands in a target, key by key. */
+/** Iterates over a target's listing, one key at a time. */
 final class Listed {
-    /** The most that a page has. */
     static final int PAGE = 1000;
 
     private final Target target;
@@ -23,14 +22,14 @@ final class Listed {
     private final Deque<Item> items = new ArrayDeque<>();
     private Optional<ListCursor> next;
 
-    /** Begins behind this key; at the first one if it is empty. */
+    /** Starts after the given key, or at the first key if it is empty. */
     Listed(Target target, Budget budget, String behind) {
         this.target = target;
         this.budget = budget;
         this.next = Optional.of(behind.isEmpty() ? ListCursor.START : new ListCursor.AfterKey(new CloudKey(behind)));
     }
 
-    /** All that stands under the next key; nothing at the end. */
+    /** Returns all entries of the next key; empty at the end. */
     List<Item> next() throws CloudException, CutShortException {
         List<Item> same = new ArrayList<>();
         while (fill() && (same.isEmpty() || same.getFirst().key().equals(items.element().key()))) {

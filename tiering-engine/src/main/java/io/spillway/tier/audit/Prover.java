@@ -32,13 +32,12 @@ import io.spillway.tier.pack.PackName;
 import io.spillway.tier.proof.Proofs;
 import io.spillway.tier.target.Target;
 
-/** Proves remote objects anew, as thoroughly as it is told to. */
+/** Verifies remote objects by digest, by a sample read, or by a full read. */
 final class Prover {
-    /** What a sample reads: an encrypted object is fetched in blocks of about this size. */
+    /** A sample reads this many bytes, since an encrypted object is fetched in blocks of about this size. */
     private static final int SAMPLE = 16 << 10;
-    /** With the table of an encrypted pack. */
+    /** A sample of an encrypted pack also reads the pack's table. */
     static final int MOST_OF_A_SAMPLE = SAMPLE + DecryptingReader.TABLE_BYTES;
-    /** Requests of the most thorough proof. */
     static final int REQUESTS = 3;
 
     private final Target target;
@@ -49,7 +48,7 @@ final class Prover {
     private final boolean readsAgain;
     private final Consumer<StoredObject> seen;
 
-    /** @param seen hears what the target says of each object that Spillway has not locked itself */
+    /** @param seen receives the target's metadata of each object that Spillway has not locked itself */
     Prover(Target target, Budget budget, AuditPorts ports, Consumer<StoredObject> seen) throws CloudException {
         this.seen = seen;
         this.objects = ports.objects();
@@ -66,12 +65,12 @@ final class Prover {
     }
 
     /**
-     * Asks for the object's digest, and reads some or all of its bytes.
+     * Checks the object's digest, and reads some or all of its bytes.
      *
-     * @param container that needs the object
-     * @param asked the most thorough proof that is wanted; a target that always reads all gives that
-     * @return the proof, or the former one with what is wrong now
-     * @throws CloudException if nothing can be said of the object, since the target is at fault
+     * @param container the container that refers to the object
+     * @param asked the requested depth; a target that always reads all bytes gives a full verification
+     * @return the new result, or the previous one marked with the fault
+     * @throws CloudException if the target failed, so that the object's state is unknown
      */
     Proof prove(ContainerRef container, Held held, Grade asked, Instant now) throws CloudException, CutShortException {
         RemoteObject object = held.object();
@@ -81,7 +80,7 @@ final class Prover {
                 && held.proof().doubt().filter(doubt -> doubt.cause() == Cause.ALTERED).isEmpty();
         Grade wanted = digestOnly ? Grade.DIGEST : readsAgain ? Grade.WHOLE : asked;
         CloudRef ref = target.exact(object).ref();
-        // A digest that the target makes anew says nothing of forged bytes: then they are read here, once.
+        // A digest that the target recomputes cannot detect tampering, so encrypted bytes are read here instead.
         boolean readsThere = readsAgain && !isEncrypted(ref);
         try {
             budget.request();
@@ -103,7 +102,7 @@ final class Prover {
         try {
             return new Proof(read(container, object, ref, wanted), now, Optional.empty());
         } catch (CloudException.Archived _) {
-            // Damage that a read has found stays known, though no read can find it again.
+            // Keep an earlier finding of corruption, which cannot be rechecked while the object is archived.
             return held.proof().doubt().filter(former -> former.cause() == Cause.ALTERED).isPresent()
                     ? held.proof()
                     : doubt(held, Cause.ARCHIVED, now);
@@ -142,7 +141,7 @@ final class Prover {
         return PackName.of(ref.key()).flatMap(PackName::keyId).isPresent();
     }
 
-    /** Believed only of a target that proves to be the one that we wrote to. */
+    /** Marks the object as missing or altered, after verifying that this is the target we wrote to. */
     private Proof failed(Held held, CloudException why, Instant now) throws CloudException, CutShortException {
         budget.request();
         target.ownership().prove();
@@ -154,7 +153,7 @@ final class Prover {
         return new Proof(held.proof().grade(), held.proof().at(), Optional.of(new Doubt(cause, since)));
     }
 
-    /** Some bytes anywhere. Encrypted ones come in blocks, each of which proves itself; of plain ones the directory has checksums. */
+    /** Verifies a random block. Encrypted blocks are authenticated; the directory has checksums of unencrypted ones. */
     private Grade sample(ContainerRef container, RemoteObject object, CloudRef ref)
             throws CloudException, CutShortException {
         if (!isEncrypted(ref) && block(container, object, ref)) {
@@ -170,7 +169,7 @@ final class Prover {
         try (CloudContent content = pack.ranges().open(new ReadRange.Part(random.nextLong(pack.length()), 1))) {
             boolean _ = content.fill(ByteBuffer.allocate(1));
         }
-        // One byte of a plain object can be fetched, and says nothing of the others.
+        // Reading one unencrypted byte verifies no content.
         return isEncrypted(ref) ? Grade.SAMPLE : Grade.DIGEST;
     }
 
@@ -186,7 +185,8 @@ final class Prover {
         } catch (ObjectStoreException.Damaged e) {
             throw new CloudException.Corrupt(String.valueOf(e.getMessage()), e);
         } catch (ObjectStoreException | IOException _) {
-            // It was deleted, or its bucket or target cannot be read now: a byte tells which.
+            // The version was deleted, or its bucket or target is unavailable. The caller falls back to a one-byte
+            // read.
             return false;
         }
     }
@@ -199,7 +199,7 @@ final class Prover {
         try {
             Checksum read = ChecksumCalculation.like(stored, target.stored(object));
             if (!read.equals(stored)) {
-                throw new CloudException.Corrupt("the bytes of " + object.key() + " do not have their digest");
+                throw new CloudException.Corrupt("the bytes of " + object.key() + " do not match their digest");
             }
             return Grade.WHOLE;
         } catch (IOException e) {

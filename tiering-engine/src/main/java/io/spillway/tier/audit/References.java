@@ -14,11 +14,11 @@ import io.spillway.cluster.api.change.ContainerRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the directory says of a target, in the order of the target's keys, which is the order of a listing. There may be ten
- * million, so all but a part is in files while it is sorted.
+ * Sorts the directory's references to a target into listing order. It uses an external merge sort, because there may be
+ * ten million.
  */
 final class References implements AutoCloseable {
-    /** In memory at a time: some 20 MB. */
+    /** One run takes about 20 MB of memory. */
     private static final int SORTED_AT_ONCE = 50_000;
 
     private final Path folder;
@@ -29,22 +29,22 @@ final class References implements AutoCloseable {
     private final PriorityQueue<Run> runs = new PriorityQueue<>(Comparator.comparing(Run::line, References::compare));
 
     /**
-     * A remote object that may be there, or if it is held has to be.
+     * A reference to a remote object, which must exist if versions point to it.
      *
-     * @param key below the target's prefix
-     * @param generation as {@link Object#toString} writes it; empty if it may be any
+     * @param key the key below the target's prefix
+     * @param generation its string form; empty matches any generation
      */
     record Reference(String key, String generation, Optional<Held> held) {
         /**
-         * What versions point to.
+         * A remote object that versions point to.
          *
-         * @param id in its container
-         * @param day of its last proof
-         * @param doubtful whether it failed one since
+         * @param id its row ID in the container
+         * @param day the day of its last verification
+         * @param doubtful whether a verification has failed since
          */
         record Held(ContainerRef container, long id, long length, long day, boolean doubtful) {}
 
-        /** The key comes first, and what follows it is lower than any character of a key. */
+        /** Encodes the reference so that lines sort by key: the tab sorts below every key character. */
         private String line() {
             return key + held.map(what -> "\t" + String.join("\t", what.container.value(), Long.toString(what.id),
                     Long.toString(what.length), Long.toString(what.day), Boolean.toString(what.doubtful))).orElse("")
@@ -61,7 +61,7 @@ final class References implements AutoCloseable {
         }
     }
 
-    /** Lines in order, from a file or from memory. */
+    /** A sorted run of lines. */
     private static final class Run implements AutoCloseable {
         private final BufferedReader reader;
         private @Nullable String line;
@@ -90,13 +90,12 @@ final class References implements AutoCloseable {
         this(folder, SORTED_AT_ONCE);
     }
 
-    /** The same with files of this many lines. */
     References(Path folder, int atOnce) {
         this.folder = folder;
         this.atOnce = atOnce;
     }
 
-    /** In the order of UTF-8, which is that of listings. That of Java's characters differs behind U+D800. */
+    /** Compares in UTF-8 order, as listings do. Java's string order differs from U+D800 on. */
     static int compare(String one, String other) {
         for (int i = 0; i < Math.min(one.length(), other.length()); i++) {
             char first = one.charAt(i);
@@ -138,7 +137,7 @@ final class References implements AutoCloseable {
         }
     }
 
-    /** All references to the next key; none at the end. */
+    /** Returns all references to the next key, or an empty list at the end. */
     List<Reference> next() throws IOException {
         List<Reference> same = new ArrayList<>();
         while (!runs.isEmpty()) {

@@ -51,19 +51,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One audit of a target, or the rest of one that was cut short. It goes through a listing of the target and through what the
- * directory knows, both in the order of the keys. A thousand objects cost one request so; what the budget leaves proves
- * those with the oldest proofs better. Nothing is believed of a listing alone.
+ * Runs or resumes one audit of a target, by merging its listing with the directory's references in key order. That
+ * costs one request per thousand objects; the remaining budget verifies the least recently verified ones. A direct
+ * request confirms every fault that the listing suggests.
  */
 final class TargetAudit {
 
-    /** After so many keys, what was found is written down, and others get their turn. */
+    /** After this many keys, the audit saves its results and pauses. */
     private static final int STRETCH = 1000;
     private static final Duration KEPT_EVERY = Duration.ofMinutes(1);
     /** The target has just verified the checksum of an upload this young, so a download would mostly add to the bill. */
     private static final Duration FRESH = Duration.ofDays(1);
     private static final int INTENTS = 500;
-    /** Where a cluster's wrapped encryption keys stand. */
     private static final String KEYS = "/keys/";
     private static final String PROBES = "spillway-probe/";
 
@@ -74,7 +73,7 @@ final class TargetAudit {
     private final AuditState state;
     private final Budget budget;
     private final Prover prover;
-    /** What is younger may be on its way, and nobody's is it only later. */
+    /** Objects newer than this may be uploads in progress, and are not counted as orphans. */
     private final Instant settled;
     private final Map<ContainerRef, List<Note>> notes = new HashMap<>();
     private final Keeping keeping;
@@ -83,19 +82,19 @@ final class TargetAudit {
     private long seenOfLastDay;
     private long keptNanos = System.nanoTime();
 
-    /** Keeps how the audit stands, so that it goes on there after a restart. */
+    /** Saves the audit's progress, so that it resumes after a restart. */
     interface Keeping {
         void keep() throws ObjectStoreException;
     }
 
-    /** @param longestUpload an object that came later than this ago is not taken for nobody's */
+    /** @param longestUpload the minimum age of an orphan */
     TargetAudit(AuditPorts ports, Target target, AuditState state, AuditSettings settings, Duration longestUpload,
             Keeping keeping, BooleanSupplier stopped) throws CloudException {
         this.ports = ports;
         this.target = target;
         this.state = state;
         this.budget = new Budget(settings, state);
-        // A shorter lock keeps nothing that is deleted now for longer than is promised.
+        // A shorter lock cannot keep deleted data beyond the erasure deadline.
         Instant erased = now().plus(settings.eraseWithin());
         this.prover = new Prover(target, budget, ports,
                 stored -> stored.lockedUntil().filter(erased::isBefore).filter(_ -> !state.isLook())
@@ -106,15 +105,15 @@ final class TargetAudit {
     }
 
     /**
-     * Goes on to the end.
+     * Runs the audit to completion.
      *
-     * @throws CutShortException if it has to stop for now; what was found until then is kept
+     * @throws CutShortException if it is suspended; the results so far are saved
      */
     void run() throws CloudException, ObjectStoreException, IOException, CutShortException, InterruptedException {
         budget.request();
         target.ownership().prove();
         inspect();
-        // An audit that goes on does not meet every key that is known.
+        // A resumed audit does not see every referenced key, so it cancels no uploads.
         Map<CloudKey, List<UploadId>> uploads = state.reached().isEmpty() ? oldUploads() : new HashMap<>();
         try (Known known = Known.of(ports, target, state, ports.scratch())) {
             if (!state.isLook()) {
@@ -132,7 +131,7 @@ final class TargetAudit {
         }
     }
 
-    /** Settings that delete or change objects have not done so to all of them yet. */
+    /** Raises an alarm for provider settings that would delete or change objects, while some can still be saved. */
     private void inspect() throws CloudException, CutShortException {
         budget.request();
         String subject = "settings of target " + target.name();
@@ -145,7 +144,7 @@ final class TargetAudit {
         }
     }
 
-    /** Uploads of packs and backups that were begun too long ago to be on their way. */
+    /** Lists the multipart uploads of packs and backups that are too old to be in progress. */
     private Map<CloudKey, List<UploadId>> oldUploads() throws CloudException, CutShortException {
         budget.request();
         return target.openUploads(ports.cluster() + "/").stream()
@@ -155,19 +154,23 @@ final class TargetAudit {
                 .collect(Collectors.groupingBy(UploadId::key, HashMap::new, Collectors.toList()));
     }
 
-    /** Nobody would go on with them, and their parts are paid for. */
+    /** Cancels abandoned uploads, whose parts are billed. */
     private void cancel(Map<CloudKey, List<UploadId>> uploads) throws CloudException, CutShortException {
         for (List<UploadId> ofKey : uploads.values()) {
             for (UploadId upload : ofKey) {
                 budget.request();
                 target.store().cancel(upload);
-                LOG.info("an unfinished upload of {} to target {} was removed: nothing here knows of it", upload.key(),
+                LOG.info("cancelled the orphaned multipart upload of {} in target {}", upload.key(),
                         target.name());
             }
         }
     }
 
-    /** @param uploads of which those go that the directory knows */
+    /**
+     * Merges the listing with the references.
+     *
+     * @param uploads the keys of stale uploads; referenced keys are removed from it
+     */
     private void compare(Known known, Listed listed, Set<CloudKey> uploads)
             throws CloudException, ObjectStoreException, IOException, CutShortException, InterruptedException {
         List<Item> there = listed.next();
@@ -200,7 +203,7 @@ final class TargetAudit {
         }
     }
 
-    /** A key may have versions that we know and others. */
+    /** Returns the listed generations of a key that no reference matches. */
     private static List<Item> unknown(List<Item> there, List<Reference> here) {
         return there.stream().filter(item -> here.stream().noneMatch(reference -> reference.generation().isEmpty()
                 || item instanceof Stored stored && isSame(stored, reference))).toList();
@@ -214,7 +217,7 @@ final class TargetAudit {
         return switch (same.getFirst()) {
             case Item item -> item.key();
             case Reference reference -> new CloudKey(reference.key());
-            default -> throw new IllegalArgumentException("neither is it there nor known");
+            default -> throw new IllegalArgumentException("expected a listing entry or a reference");
         };
     }
 
@@ -234,7 +237,7 @@ final class TargetAudit {
         }
     }
 
-    /** What is damaged here concerns its own bucket, and ends no audit. */
+    /** Checks a referenced object. Damaged metadata in one bucket does not end the audit. */
     private void neededOrDamaged(Reference reference, Reference.Held held, List<Item> there)
             throws CloudException, ObjectStoreException, CutShortException {
         try {
@@ -244,7 +247,7 @@ final class TargetAudit {
         }
     }
 
-    /** An object that versions need: it is asked for if it does not stand as it should, or if its turn has come. */
+    /** Verifies a referenced object if its listing entry is wrong or missing, or if the plan selects it. */
     private void needed(Reference reference, Reference.Held held, List<Item> there)
             throws CloudException, ObjectStoreException, CutShortException {
         state.add(Figure.OBJECTS, 1);
@@ -252,7 +255,7 @@ final class TargetAudit {
         Optional<Stored> found = there.stream().filter(Stored.class::isInstance).map(Stored.class::cast)
                 .filter(stored -> isSame(stored, reference) && stored.length() == held.length()).findFirst();
         boolean stands = found.isPresent();
-        // A rule of the bucket may have moved it there.
+        // A lifecycle rule at the provider may have archived the object.
         boolean archived = found.filter(Stored::archived).isPresent() && !ObjectStat.isArchive(target.storageClass());
         if (!stands || archived || held.doubtful()
                 || ports.watch().hasMissed(target.name(), new CloudKey(reference.key()))) {
@@ -276,11 +279,11 @@ final class TargetAudit {
         Optional<RemoteObjects.Held> held = found.flatMap(now -> Known.own(target, now))
                 .filter(now -> now.versions() > 0
                         && target.exact(now.object()).generation().toString().equals(reference.generation()));
-        // What an account left that was shredded is lost on purpose.
+        // The objects of a shredded account are unreadable on purpose.
         if (held.isEmpty() || !target.canRead(held.get().object())) {
             return;
         }
-        // Less than what has found the damage would miss it.
+        // Suspect objects are read in full, because a lighter check could miss the damage.
         boolean damaged = ports.watch().hasMissed(target.name(), new CloudKey(reference.key()))
                 || held.get().proof().doubt().filter(doubt -> doubt.cause() != Cause.ARCHIVED).isPresent();
         boolean fresh = !state.isRequested() && held.get().first().at().plus(FRESH).isAfter(now());
@@ -310,10 +313,10 @@ final class TargetAudit {
     }
 
     /**
-     * Has an object of a pair put in order where it is not, from its other copy. That waits for no budget.
+     * Repairs an object of a pair from its other mirror, regardless of the budget.
      *
-     * @param proof of the copy here
-     * @return the same if there is no good copy, or one of the targets cannot be asked now
+     * @param proof the result for this target's mirror
+     * @return that result unchanged if no mirror is intact or a target is unavailable
      */
     private Proof repaired(RemoteObject object, Proof proof) {
         Optional<Target> pair = ports.targets().find(object.target())
@@ -326,7 +329,7 @@ final class TargetAudit {
             if (pair.get().repair(object)) {
                 state.add(Figure.REPAIRED, object.key());
             } else if (proof.doubt().filter(doubt -> doubt.cause() == Cause.ARCHIVED).isPresent()) {
-                // Its digest is in order, and its bytes cannot be read.
+                // The digest matches, but the bytes are archived.
                 return proof;
             }
             return new Proof(Grade.DIGEST, now(), Optional.empty());
@@ -334,13 +337,13 @@ final class TargetAudit {
             restore(object);
             return proof;
         } catch (CloudException | IOException e) {
-            LOG.warn("object {} is in doubt in target {} and was not repaired: {}", object.key(), target.name(),
+            LOG.warn("object {} failed verification in target {} and was not repaired: {}", object.key(), target.name(),
                     e.getMessage());
             return proof;
         }
     }
 
-    /** The next audit copies it. */
+    /** Requests a restore of the archived mirror, so that the next audit can repair from it. */
     private void restore(RemoteObject object) {
         try {
             boolean _ = ports.restores().prepare(object);
@@ -349,7 +352,7 @@ final class TargetAudit {
         }
     }
 
-    /** Told and never removed: a directory that was restored may know less than is true. */
+    /** Counts orphaned and foreign objects. They are never deleted, because a restored directory may be incomplete. */
     private void nobodys(List<Item> there, boolean allKnown)
             throws CloudException, ObjectStoreException, CutShortException {
         for (Item item : there) {
@@ -368,7 +371,7 @@ final class TargetAudit {
         }
     }
 
-    /** Under an object's own name others may write too, and the name does not tell who did. */
+    /** Returns whether the object has Spillway's mark. A native name alone does not show who wrote it. */
     private boolean isMarked(Stored stored) throws CloudException, CutShortException {
         budget.request();
         try {
@@ -378,7 +381,7 @@ final class TargetAudit {
         }
     }
 
-    /** What Spillway keeps in a target besides objects, for itself. */
+    /** Returns whether the key is a marker, probe, wrapped key, timeline or backup of Spillway. */
     private boolean isOurs(CloudKey key) throws ObjectStoreException {
         String name = key.value();
         return name.startsWith(TargetOwnership.MARKER.value()) || name.startsWith(PROBES)
@@ -390,7 +393,7 @@ final class TargetAudit {
                 || isBackup(key);
     }
 
-    /** Of a bucket that is there. */
+    /** Returns whether the key is a backup of an existing bucket. */
     private boolean isBackup(CloudKey key) throws ObjectStoreException {
         Optional<ContainerRef> container = BackupKeys.container(key);
         try {
@@ -400,7 +403,7 @@ final class TargetAudit {
         }
     }
 
-    /** Keeps the proofs since the last time, and moves anew what is still here. */
+    /** Saves the pending results, and schedules new uploads of bad objects that still have local bytes. */
     private void write() throws ObjectStoreException {
         for (Map.Entry<ContainerRef, List<Note>> each : notes.entrySet()) {
             try {
@@ -426,7 +429,7 @@ final class TargetAudit {
         }
     }
 
-    /** Objects whose local bytes have not gone yet are moved again, if these are whole. */
+    /** Revokes and replans the moves of bad objects whose local bytes are still intact. */
     private void moveAnew(ContainerRef container, Set<String> wrong) throws ObjectStoreException {
         List<Intent> page = ports.transitions().open(container, Optional.empty(), INTENTS);
         while (!page.isEmpty()) {

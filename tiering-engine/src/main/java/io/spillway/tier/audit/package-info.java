@@ -1,6 +1,6 @@
 /**
- * The audit of targets: whether every remote object that the directory points to is there and in order, and whether all that
- * is there belongs to somebody. It removes nothing from a target.
+ * Audits targets: checks that every referenced remote object exists and is intact, and reports unreferenced ones. It
+ * deletes no object from a target.
  */
 @NullMarked
 package io.spillway.tier.audit;

@@ -2,13 +2,13 @@ package io.spillway.tier.backup;
 
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 
-/** A proven copy in a target that lacks nothing of what it is a copy of. */
+/** A verified, up-to-date metadata backup in a target. */
 public sealed interface Backup {
     RemoteObject object();
 
-    /** It was sent now. */
+    /** A new backup was uploaded. */
     record Sent(RemoteObject object) implements Backup {}
 
-    /** It was there already, with all that was asked for. */
+    /** The existing backup already covered the requested changes. */
     record Unchanged(RemoteObject object) implements Backup {}
 }

@@ -75,7 +75,7 @@ public final class BackupCheck implements AutoCloseable {
     private final KeptTexts texts;
     private final ClusterId cluster;
     private final InstantSource clock;
-    /** By the target's name. */
+    /** The checkers, by target name. */
     private final Map<String, Checker> checkers = new ConcurrentHashMap<>();
 
     public BackupCheck(BackupMaker maker, ContainerBackups containers, Targets targets, TargetCircuitBreaker breaker,
@@ -162,7 +162,7 @@ public final class BackupCheck implements AutoCloseable {
         VERDICTS.in(texts).put(row(target.name()), Map.entry(target.fingerprint(), verdict));
     }
 
-    /** Withdraws the claims that rest on a target, until a check passes. */
+    /** Records that the target is unreachable, so that its backups do not count as protection until a check passes. */
     public void noteUnreachable(Target target, CloudException why) throws ObjectStoreException {
         Verdict last = verdict(target);
         store(target, new Verdict(last.at,
@@ -170,7 +170,9 @@ public final class BackupCheck implements AutoCloseable {
                 last.fault, last.skipped, last.skippedAt));
     }
 
-    /** Withdraws the claims on a target until its packs are listed, because something else has deleted objects there. */
+    /**
+     * Marks a target's packs as unconfirmed until they are listed, because something else has deleted objects there.
+     */
     public void doubtPacks(String target) throws ObjectStoreException {
         DOUBTS.in(texts).put(doubtRow(target), clock.instant());
     }
@@ -179,7 +181,7 @@ public final class BackupCheck implements AutoCloseable {
         return DOUBTS.in(texts).find(doubtRow(target));
     }
 
-    /** Ends the doubt if the listing began after it. A doubt in the future was dated by a wrong clock. */
+    /** Clears the mark if the listing began after it was set. A mark in the future came from a wrong clock. */
     public void notePacksListed(String target, Instant begun) throws ObjectStoreException {
         if (packsDoubtedSince(target).filter(since -> !since.isAfter(begun) || since.isAfter(clock.instant()))
                 .isPresent()) {
@@ -379,7 +381,7 @@ public final class BackupCheck implements AutoCloseable {
                 try {
                     Optional<RemoteObject> recorded = recorded(target, bucket);
                     any |= recorded.isPresent();
-                    // The shared listing may be older than the record, so it alone condemns no backup.
+                    // The shared listing may be older than the record, so a fresh listing must confirm the damage.
                     if (recorded.isPresent()
                             && !isIntact(target, chain(target, recorded.get(), listing.advanceTo(bucket)),
                                     deep.test(bucket.value()))

@@ -12,9 +12,12 @@ import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.api.transition.ContainerBackups.Recorded;
 
-/** What a bucket's backup in one target should be like now. A chain that differs is not continued. */
+/** The encryption key and inline objects that a bucket's backup should have. A chain that differs is not continued. */
 public record BackupContent(Optional<EncryptionKey> key, InlineObjects inline) {
-    /** A hold can end by time or by a tag, which brings no bytes into an increment. */
+    /**
+     * Full backups repeat at this interval, because an increment does not add the bytes of an object whose hold has
+     * ended by time or tag.
+     */
     private static final Duration HOLDS_AGAIN = Duration.ofDays(7);
 
     @FunctionalInterface

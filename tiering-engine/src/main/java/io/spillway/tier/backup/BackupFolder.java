@@ -33,7 +33,7 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
         void check() throws ObjectStoreException;
     }
 
-    /** What became of older copies. */
+    /** The outcome of pruning older backups. */
     sealed interface Pruned {
         record Nothing() implements Pruned {}
 
@@ -43,19 +43,18 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
     }
 
     /**
-     * A copy that was sent.
+     * An uploaded backup.
      *
-     * @param before the copies that stood there, newest first, so that nobody has to ask for them again
+     * @param before the earlier backups, newest first, which saves a second listing
      */
     record Sent(RemoteObject remote, StoredBackups before) {}
 
     /**
-     * Sends a copy and proves it, if the target is still ours: a node that came back after it was replaced would remove
-     * the backups of the one that replaced it.
+     * Uploads and verifies a backup, after checking that we still own the target: a replaced node must not prune its
+     * successor's backups.
      *
-     * @param wanted its name; the term becomes higher where another node had the target meanwhile and left copies that
-     *        would seem newer
-     * @param encryption what it is encrypted with; empty if it is not
+     * @param wanted the name; its term is raised if another node left backups that would sort as newer
+     * @param encryption the key; empty for no encryption
      */
     Sent put(BackupName wanted, CloudSource clear, Optional<EncryptionKey> encryption, Step step, Instant now,
             Fence fence)
@@ -91,7 +90,7 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
             Proofs.prove(target, remote, () -> source, now);
             return new Sent(remote, copies);
         } catch (CloudException | IOException e) {
-            // Nobody goes on with a backup; the next one is another file.
+            // Backup uploads are never resumed, so cancel this one.
             Optional<UploadId> begun = upload.find();
             if (begun.isPresent()) {
                 target.store().cancel(begun.get());
@@ -100,18 +99,18 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
         }
     }
 
-    /** The same as the other, right after a copy was sent. */
+    /** Prunes right after an upload, reusing its listing. */
     Pruned prune(Sent sent, Step step) throws CloudException {
         BackupName name = nameOf(sent.remote());
-        // Uploads are left by a process that has ended, and the first backup of each process has removed them.
+        // Only an earlier process can leave unfinished uploads, so only the first backup of a term lists them.
         boolean first = sent.before().newest().filter(newest -> newest.name().term() == name.term()).isEmpty();
         return prune(sent.before().replacedBy(name, horizon), first ? uploadsUpTo(name) : List.of(), step);
     }
 
     /**
-     * Removes the copies that this one replaces, and what a crash left of uploads of such. See {@link StoredBackups#replacedBy}.
+     * Deletes the backups that this one replaces, and uploads left by a crash. See {@link StoredBackups#replacedBy}.
      *
-     * @return {@link Pruned.Kept} where the target does not let them go: a legal hold, or a key that may not remove
+     * @return {@link Pruned.Kept} if the target refuses, because of a legal hold or missing permission
      */
     Pruned prune(RemoteObject kept, Step step) throws CloudException {
         BackupName name = nameOf(kept);
@@ -177,7 +176,10 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
         return StoredBackups.in(target.store(), folder);
     }
 
-    /** Nobody goes on with one: each backup has a key of its own, and this one is complete. */
+    /**
+     * Lists the unfinished uploads up to this completed backup. They are never resumed, since each backup has its own
+     * key.
+     */
     private List<UploadId> uploadsUpTo(BackupName name) throws CloudException {
         return target.openUploads(folder).stream().map(UploadListing.Open::upload)
                 .filter(upload -> BackupName.of(upload.key()).filter(other -> other.compareTo(name) <= 0).isPresent())

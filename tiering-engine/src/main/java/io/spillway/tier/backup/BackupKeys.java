@@ -8,24 +8,26 @@ import io.spillway.cloud.api.CloudKey;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ClusterId;
 
-/** Where backups stand: {@code <cluster>/backups/<container>/<name>} and {@code <cluster>/backups/namespace/<name>}. */
+/**
+ * The keys of backups in a target: {@code <cluster>/backups/<container>/<name>} and
+ * {@code <cluster>/backups/namespace/<name>}.
+ */
 public final class BackupKeys {
     /** Begins with the cluster's id, since users may name objects as they like. */
     private static final Pattern CONTAINER = Pattern.compile("([0-9a-f-]{36}/backups/([0-9a-f]{64})/)[^/]+");
 
     private BackupKeys() {}
 
-    /** What every backup of the cluster begins with. */
     public static String all(ClusterId cluster) {
         return cluster + "/backups/";
     }
 
-    /** Every backup of the container, with the slash that ends the folder's name. */
+    /** Returns the key prefix of a container's backups, with a trailing slash. */
     public static String folder(ClusterId cluster, ContainerRef container) {
         return all(cluster) + container + "/";
     }
 
-    /** Every backup of the namespace; no container has such a reference. */
+    /** Returns the key prefix of namespace backups, which cannot clash with a container reference. */
     public static String namespaceFolder(ClusterId cluster) {
         return all(cluster) + "namespace/";
     }
@@ -34,13 +36,13 @@ public final class BackupKeys {
         return new CloudKey(folder + name);
     }
 
-    /** The container that a backup is of; empty if it is of none. */
+    /** Returns the container whose backup has this key; empty for any other key. */
     public static Optional<ContainerRef> container(CloudKey key) {
         Matcher matcher = CONTAINER.matcher(key.value());
         return matcher.matches() ? Optional.of(new ContainerRef(matcher.group(2))) : Optional.empty();
     }
 
-    /** What all backups of the container begin with, if the key is of one of them; empty if it is not. */
+    /** Returns the key's folder if it names a backup of this container. */
     public static Optional<String> folderOf(CloudKey key, ContainerRef container) {
         Matcher matcher = CONTAINER.matcher(key.value());
         return matcher.matches() && matcher.group(2).equals(container.value()) && BackupName.of(key).isPresent()

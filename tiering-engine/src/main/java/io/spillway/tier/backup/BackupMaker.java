@@ -42,13 +42,13 @@ import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
 
 /**
- * Puts a copy of a file of the directory into a target, proves it, records it, and removes the copies that it replaces,
- * in this order. {@link BackupTurns} says which backups run at the same time.
+ * Uploads a backup of a metadata file, verifies it, records it, and prunes the backups that it replaces, in that order.
+ * {@link BackupTurns} controls concurrency.
  */
 public final class BackupMaker {
     /** Scheduled backups above this size run one at a time, which bounds their scratch space. */
     private static final long LARGE_BYTES = 16 << 20;
-    /** As many as a scheduled backup runs at once: each time, another of them may take the space that was freed. */
+    /** This equals the concurrency of scheduled backups, since each of the others may take the freed space first. */
     private static final int MAX_WAITS_FOR_SPACE = 16;
 
     private final ContainerBackups containers;
@@ -60,9 +60,9 @@ public final class BackupMaker {
     private final LockedBackups locked;
     private final RemoteBackups elsewhere;
     private final DueReleases due = new DueReleases();
-    /** By name; as many as there are targets. */
+    /** The backup locks, by target name. */
     private final Map<String, BackupTurns> turns = new ConcurrentHashMap<>();
-    /** The subjects of alarms about buckets: at most as many as there are. */
+    /** The subjects of the raised alarms, at most one per bucket. */
     private final Set<String> alarmed = ConcurrentHashMap.newKeySet();
     /**
      * The directory's time at the last renewal in each target, while that time is ahead of the dates in backups' names.
@@ -76,15 +76,15 @@ public final class BackupMaker {
     private final Map<String, RemoteObject> namespaceBackups = new ConcurrentHashMap<>();
 
     /**
-     * Who makes backups, and where their files are written meanwhile.
+     * The cluster and resources that backups use.
      *
-     * @param scratch a directory of our own with room for a container's file
-     * @param retention as {@link StoredBackups#retention}
+     * @param scratch a private directory with space for a container's file
+     * @param retention see {@link StoredBackups#retention}
      */
     public record Place(ClusterId cluster, BucketEpochs owner, Path scratch, Targets targets, Peers peers,
             Duration retention) {}
 
-    /** Injected so that tests own them. */
+    /** The dependencies that tests replace. */
     public record Tools(AlarmBook alarms, InstantSource time, Failpoints failpoints) {}
 
     public BackupMaker(ContainerBackups containers, NamespaceBackups namespace, Candidates candidates,
@@ -100,7 +100,7 @@ public final class BackupMaker {
         this.elsewhere = new RemoteBackups(this, place.targets(), place.peers());
     }
 
-    /** Makes sure that the target holds a backup of all that the container is now, proven and recorded. */
+    /** Ensures that the target holds a verified and recorded backup of the container's current state. */
     public Backup backUp(ContainerRef container, Target target)
             throws ObjectStoreException, CloudException, IOException {
         return inEach(target, member -> {
@@ -119,7 +119,7 @@ public final class BackupMaker {
         Backup to(Target target) throws ObjectStoreException, CloudException, IOException;
     }
 
-    /** Each target of a pair has backups of its own, since the other one may be what was lost. */
+    /** Backs up to each member of a pair separately, because either may be lost. */
     private static Backup inEach(Target target, CopyingTo copying)
             throws ObjectStoreException, CloudException, IOException {
         Backup result = copying.to(target.members().getFirst());
@@ -164,7 +164,7 @@ public final class BackupMaker {
                         .isEmpty()) {
             throw new ObjectStoreException.InsufficientStorage(
                     "its backup lacks the inline objects, because the disk of " + place.scratch()
-                            + " has no room for a copy of them; free some space there");
+                            + " has no space for a copy of them; free some space there");
         }
         if (backup instanceof Backup.Unchanged && last.isPresent() && last.get().chain().isEmpty()) {
             // A restore or an earlier release recorded it. Its encryption has been verified now, which the next run can skip.
@@ -193,7 +193,7 @@ public final class BackupMaker {
         return new BackupContent(key, inline.of(entry.get(), key.isPresent()));
     }
 
-    /** Whether a backup may stay, or be built on. */
+    /** Returns whether a backup can be kept or used as the base of an increment. */
     private boolean isGood(ContainerRef container, Target target, Recorded last, StoredBackups stored)
             throws ObjectStoreException, CloudException, IOException {
         BackupContent wanted = wanted(container, target);
@@ -213,14 +213,14 @@ public final class BackupMaker {
             backup = new Backup.Sent(send(container, target, true));
         }
         if (backup instanceof Backup.Unchanged) {
-            // A crash may have come before the former ones went.
+            // A crash may have prevented the last pruning.
             BackupFolder folder = folder(container, target);
             told(folder, folder.prune(backup.object(), Step.BACKUP_PRUNE));
         }
         return backup;
     }
 
-    /** Not if it is plain and the target's encryption was turned on since: names would stay readable. */
+    /** Returns false for an unencrypted backup in a target that now encrypts, which would leave names readable. */
     private boolean isAsWanted(ContainerRef container, Target target, RemoteObject former)
             throws ObjectStoreException, CloudException, IOException {
         Optional<Candidates.ContainerEntry> entry = candidates.container(container);
@@ -229,11 +229,10 @@ public final class BackupMaker {
     }
 
     /**
-     * Makes sure that the target holds a backup in which these intents are committed; others may have come since. Empty if they
-     * are to wait for the next one, since it would be large and they are few,
-     * or would repeat inline objects that are about to be packed.
+     * Ensures that the target holds a backup that includes these intents' commits. Returns empty if they must wait:
+     * they are too few to justify a large backup, or it would repeat inline objects that are about to be packed.
      *
-     * @param weight what a backup costs, as a multiple of its size
+     * @param weight a backup's cost, as a multiple of its size
      */
     public Optional<Backup> backUp(ContainerRef container, Target target, List<Intent> committed, int weight)
             throws ObjectStoreException, CloudException, IOException {
@@ -256,7 +255,7 @@ public final class BackupMaker {
         });
     }
 
-    /** Grants the backups that releases wait for, however few they are. */
+    /** Lets pending releases trigger a backup, however few they are. */
     public void expedite() {
         due.expedite();
     }
@@ -360,7 +359,7 @@ public final class BackupMaker {
                 : bases.continued(nameOf(last.get().object()), containers.date());
         List<Long> earlier = last.map(backup -> backup.marks().subList(0, parents.size())).orElse(List.of());
         Path scratch = turn.emptyFile();
-        // Before the copy, so that it knows all that happened by then.
+        // Take the timestamp before the snapshot, so that the snapshot covers everything up to it.
         long made = containers.date().toEpochMilli();
         tools.failpoints().before(Step.BACKUP_COPY);
         ContainerBackups.Copy copy = containers.copyTo(container, scratch, earlier.reversed().stream().findFirst(),
@@ -382,7 +381,7 @@ public final class BackupMaker {
             containers.record(container, remote, copy.sequence(),
                     Optional.of(content.chain(marks)));
         } catch (ObjectStoreException.Unavailable e) {
-            // The container is going, so nothing would ever replace this copy.
+            // The container is being deleted, so nothing would ever prune this backup.
             folder.remove(List.of(folder.target().exact(remote)));
             throw e;
         }
@@ -400,7 +399,7 @@ public final class BackupMaker {
                 || candidates.container(container).filter(entry -> owner.contains(entry.account())).isPresent();
     }
 
-    /** What people call the container, or its reference if nobody knows. */
+    /** Returns the bucket's name, or its reference if the name is unavailable. */
     String name(ContainerRef container) {
         try {
             return candidates.container(container).map(entry -> entry.name().value()).orElse(container.value());
@@ -409,7 +408,7 @@ public final class BackupMaker {
         }
     }
 
-    /** Whatever waits for a backup of the bucket waits until one succeeds. */
+    /** Runs a backup that other work waits for, and raises an alarm if it fails. */
     private <T> T waitedFor(ContainerRef container, Copying<T> copying)
             throws ObjectStoreException, CloudException, IOException {
         String subject = "backup of bucket " + name(container);
@@ -419,7 +418,7 @@ public final class BackupMaker {
             tools.alarms().clear(subject);
             return made;
         } catch (ObjectStoreException.Unavailable e) {
-            // Soon there again, or a bucket that is going.
+            // The outage is temporary, or the bucket is being deleted, so no alarm is needed.
             throw e;
         } catch (ObjectStoreException | IOException e) {
             alarmed.add(subject);
@@ -429,18 +428,18 @@ public final class BackupMaker {
         }
     }
 
-    /** Every bucket that is there has a backup now; others may have had an alarm. */
+    /** Clears all bucket alarms after a complete run, including those of deleted buckets. */
     void allMade() {
         alarmed.forEach(tools.alarms()::clear);
         alarmed.clear();
     }
 
-    /** Old copies that stay cost money and no data, so that nothing else waits for them. */
+    /** Updates the pruning alarm. A failure costs money but no data, so it blocks nothing. */
     private void told(BackupFolder folder, BackupFolder.Pruned pruned) {
         String subject = "old backups in target " + folder.target().name();
         switch (pruned) {
             case BackupFolder.Pruned.Nothing _ -> {
-                // Says nothing of other containers' copies.
+                // The alarm stays, because it may concern other containers' backups.
             }
             case BackupFolder.Pruned.Removed _ -> tools.alarms().clear(subject);
             case BackupFolder.Pruned.Kept(CloudException why) -> tools.alarms().raise(subject,
@@ -448,7 +447,7 @@ public final class BackupMaker {
         }
     }
 
-    /** Makes a backup of the namespace in the target. Restoring without it is possible, with less. */
+    /** Backs up the namespace to the target. Without this backup, a restore is possible but recovers less. */
     public Backup backUpNamespace(Target target) throws ObjectStoreException, CloudException, IOException {
         return inEach(target, member -> {
             Optional<Backup> made = elsewhere.namespace(member);

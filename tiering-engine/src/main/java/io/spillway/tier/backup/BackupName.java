@@ -12,18 +12,17 @@ import java.util.regex.Pattern;
 import io.spillway.cloud.api.CloudKey;
 
 /**
- * The last segment of a backup's key, {@code <sequence>-<term>-<milliseconds>.sqlite}. The newest is the one of the
- * highest term: a node that was restored goes on from an older sequence than the lost one may have come to, with a
- * higher term than that ever had.
+ * The last segment of a backup's key, {@code <sequence>-<term>-<milliseconds>.sqlite}. Names sort by term first,
+ * because a restored node may continue from a lower sequence but always has a higher term.
  *
- * @param sequence of the last change in it; of a namespace's copy, the last entry of the log
- * @param term of the node that made it
- * @param millis when it was made, by the clock; never later than the directory's time, by which garbage is due
- * @param parent the backup that an incremental one builds on, without its own parent; no part of the order
+ * @param sequence the last change included; for a namespace, the last log index
+ * @param term the term of the node that made it
+ * @param millis the creation time; never later than the directory's time, by which garbage is due
+ * @param parent the base of an incremental backup, without its own parent; ignored in the order
  */
 public record BackupName(long sequence, long term, long millis,
         Optional<BackupName> parent) implements Comparable<BackupName> {
-    /** Of 18 digits. */
+    /** A name has room for 18 digits of the term. */
     static final long LAST_TERM = 999_999_999_999_999_999L;
     private static final String ID = "([0-8][0-9]{18})-([0-9]{1,18})-([0-9]{1,18})";
     private static final Pattern NAME = Pattern.compile(ID + "\\.(?:sqlite|after-" + ID + ")");
@@ -34,7 +33,7 @@ public record BackupName(long sequence, long term, long millis,
         this(sequence, term, millis, Optional.empty());
     }
 
-    /** Empty if the key is not of a backup. */
+    /** Parses a backup's name from its key, or returns empty for any other key. */
     public static Optional<BackupName> of(CloudKey key) {
         Matcher name = NAME.matcher(key.value().substring(key.value().lastIndexOf('/') + 1));
         if (!name.matches()) {

@@ -4,31 +4,30 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a backup of everything has done.
+ * The result of backing up all metadata to a target.
  *
- * @param sent containers whose copies went to the target now
- * @param unchanged containers whose newest copy was there already
- * @param bytes that were sent, those of the namespace's copy among them
- * @param failures containers that could not be copied, in the order of their references
+ * @param sent the number of containers uploaded
+ * @param unchanged the number whose backups were up to date
+ * @param bytes the bytes uploaded, including the namespace
+ * @param failures the containers that failed, ordered by reference
  */
 public record BackupReport(String target, long sent, long unchanged, long bytes, List<Failure> failures, End end) {
     public BackupReport {
         failures = List.copyOf(failures);
     }
 
-    /** A container that has no backup of its state of now, by its name if that is known. */
+    /** A container whose backup failed, identified by name if that is known. */
     public record Failure(String bucket, String reason) {}
 
-    /** How it ended. */
     public sealed interface End {
-        /** Every container was looked at, and the namespace's copy is there. */
+        /** Every container was processed, and the namespace was backed up. */
         record Reached() implements End {}
 
-        /** The target, or the namespace's file, kept it from going on; what was sent before stays. */
+        /** A failure of the target or the namespace file stopped the run. Backups already uploaded remain. */
         record Stopped(String reason) implements End {}
     }
 
-    /** What kept the target from holding all that a restore wants. */
+    /** Returns why the backup is incomplete, if it is. */
     public Optional<String> problem() {
         return switch (end) {
             case End.Stopped(String reason) -> Optional.of(reason);
@@ -40,7 +39,6 @@ public record BackupReport(String target, long sent, long unchanged, long bytes,
         };
     }
 
-    /** Whether the target now holds all that a restore wants. */
     public boolean complete() {
         return failures.isEmpty() && end instanceof End.Reached;
     }

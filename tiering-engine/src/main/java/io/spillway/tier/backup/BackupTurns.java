@@ -75,7 +75,7 @@ final class BackupTurns {
         return file;
     }
 
-    /** A turn belongs to one thread. */
+    /** A lock on one backup folder, held by one thread. */
     final class Turn implements AutoCloseable {
         private final String folder;
         private Optional<Path> file = Optional.empty();
@@ -84,7 +84,7 @@ final class BackupTurns {
             this.folder = folder;
         }
 
-        /** Returns the path of a scratch file that does not exist yet, and deletes this turn's previous one. */
+        /** Returns the path of a new scratch file, and deletes this lock's previous one. */
         Path emptyFile() throws IOException {
             deleteFile();
             file = Optional.of(reserveFile());

@@ -28,7 +28,7 @@ public final class ClusterFolders {
         return matcher.matches() ? Optional.of(new ClusterId(UUID.fromString(matcher.group(1)))) : Optional.empty();
     }
 
-    /** Finds the clusters besides one, with about one request for each top-level folder. */
+    /** Lists the other clusters in a target, with about one request per top-level folder. */
     public static List<ClusterId> besides(ClusterId own, CloudReader target) throws CloudException {
         Set<ClusterId> found = new LinkedHashSet<>();
         Optional<ListCursor> at = Optional.of(ListCursor.START);

@@ -12,19 +12,19 @@ import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 
 /**
- * Says when releases are worth another backup of their bucket. With ten million objects that has gigabytes, and perhaps a few objects
- * become due each minute. So backups do not send more bytes than their releases free, but for one a day.
+ * Decides when pending releases justify another backup of their bucket, which takes gigabytes at ten million objects.
+ * Apart from one a day, a backup must not upload more bytes than its releases free.
  */
 final class DueReleases {
-    /** It is sent in a second or two, so nobody waits for it. */
+    /** A backup this small uploads in a second or two, so it is never deferred. */
     private static final long SMALL = 16 << 20;
     private static final Duration LONGEST_WAIT = Duration.ofDays(1);
     /** Sending this much twice costs less than a wait. */
     private static final long FEW_INLINE_BYTES = 1 << 20;
-    /** The local disks may be filling meanwhile. */
+    /** The wait is short, because the local disks may be filling. */
     private static final Duration LONGEST_WAIT_FOR_PACKS = Duration.ofMinutes(2);
 
-    /** At most one for each large bucket and target. */
+    /** The deferred releases, with at most one entry per large bucket and target. */
     private final Map<Place, Waiting> waiting = new ConcurrentHashMap<>();
     private final Set<Place> expedited = ConcurrentHashMap.newKeySet();
 
@@ -34,17 +34,18 @@ final class DueReleases {
     private record Place(ContainerRef container, String target) {}
 
     /**
-     * What a walk over the open intents has met so far; they come in the order of their ids.
+     * The releasable bytes found so far by a scan of open intents in ID order.
      *
-     * @param last that was met
+     * @param last the last intent counted
      */
     private record Waiting(IntentId last, long bytes) {}
 
     /**
-     * Whether these releases, with those that the same walk has brought before, are worth a backup.
+     * Returns whether these releases, plus earlier ones of the same scan, justify a backup.
      *
      * @param due releases of one container
-     * @param former length of the backup that it would replace, and when that was made
+     * @param former the length of the previous backup
+     * @param made when that backup was made
      */
     boolean areWorth(ContainerRef container, String target, List<Intent> due, long former, Instant made, Instant now) {
         var place = new Place(container, target);

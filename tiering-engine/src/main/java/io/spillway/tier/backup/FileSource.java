@@ -12,7 +12,7 @@ import io.spillway.cloud.api.Checksum;
 import io.spillway.cloud.api.CloudSource;
 import io.spillway.cloud.api.RunningChecksum;
 
-/** A file that nobody changes, as a target takes it in. */
+/** An immutable file as the source of an upload. */
 public record FileSource(Path file, long length, String crc32c) implements CloudSource {
     private static final int BUFFER_BYTES = 64 << 10;
 

@@ -19,8 +19,8 @@ import io.spillway.tier.backup.BackupReport.Failure;
 import io.spillway.tier.target.Target;
 
 /**
- * Backs every active container and then the namespace up to one target. The namespace comes last, so that its copy knows
- * every container that has one. For one run and one thread.
+ * Backs up every active container to one target, and the namespace last so that it lists all backed-up containers. An
+ * instance serves one run on one thread.
  */
 public final class FullBackup {
     private static final int PAGE = 200;
@@ -32,14 +32,14 @@ public final class FullBackup {
     private final Target target;
     private final Consumer<BackupReport> soFar;
     private final List<Failure> failures = new ArrayList<>();
-    /** Each returns how it changes the report, which the run's own thread applies in order. */
+    /** The running backups. Each returns an update to the report, which the main thread applies in order. */
     private final Queue<Overlapped<Runnable>> running = new ArrayDeque<>();
     private long sent;
     private long unchanged;
     private long bytes;
     private long unseen;
 
-    /** @param soFar told of the report after each container */
+    /** @param soFar receives the report after each container */
     public FullBackup(ContainerBackups containers, BackupMaker maker, Target target, Consumer<BackupReport> soFar) {
         this.soFar = soFar;
         this.containers = containers;
@@ -47,7 +47,7 @@ public final class FullBackup {
         this.target = target;
     }
 
-    /** A container that cannot be read is told and passed over; a target that fails ends the run. */
+    /** Runs the backup. An unreadable container is reported and skipped; a target failure ends the run. */
     public BackupReport run() {
         return report(end());
     }

@@ -12,9 +12,9 @@ import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.CloudRemover.Removal;
 import io.spillway.tier.target.Target;
 
-/** Old backups that a target keeps locked until a date. They go when it has come, and until then no removal is tried. */
+/** Remembers old backups that a target has locked, so that their deletion is not retried before the lock expires. */
 final class LockedBackups {
-    /** Years of a few locked backups a day; beyond it, removals are tried again. */
+    /** This covers years of a few locked backups a day. Deletions beyond it are simply retried. */
     private static final int REMEMBERED = 20_000;
 
     private final InstantSource time;
@@ -30,7 +30,7 @@ final class LockedBackups {
         return copies.stream().filter(copy -> !locked.containsKey(copy)).toList();
     }
 
-    /** Whether a retention is why the target has refused to remove this copy. */
+    /** Returns whether a retention lock caused this refusal, and remembers the lock. */
     boolean explains(Target target, Removal.Failed refusal) throws CloudException {
         if (!(refusal.reason() instanceof CloudException.AccessDenied
                 || refusal.reason() instanceof CloudException.Refused)) {

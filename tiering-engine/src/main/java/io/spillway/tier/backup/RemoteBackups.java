@@ -13,13 +13,16 @@ import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
 
-/** Has each file backed up by the leader of its group: two nodes that wrote one file's backups would prune each other's. */
+/**
+ * Delegates each file's backup to its group's leader, because two nodes that backed up one file would prune each
+ * other's backups.
+ */
 final class RemoteBackups {
     private final BackupMaker maker;
     private final Targets targets;
     private final Peers peers;
     private final Peers.Service<BackupCalls> others;
-    /** By target. */
+    /** The namespace backups, by target name. */
     private final Map<String, NamespaceBackup> namespaces = new ConcurrentHashMap<>();
 
     interface BackupCalls {
@@ -34,7 +37,7 @@ final class RemoteBackups {
         this.others = peers.register(BackupCalls.class, this::serve);
     }
 
-    /** Empty if the bucket is this node's. */
+    /** Asks the bucket's leader for a backup; returns empty if this node is that leader. */
     Optional<Backup> bucket(ContainerRef bucket, Target target) throws ObjectStoreException, CloudException {
         try {
             return others.atLeader(bucket, node -> node.backUp(Optional.of(bucket), target.name()));
@@ -45,7 +48,7 @@ final class RemoteBackups {
         }
     }
 
-    /** Empty on the root's leader. */
+    /** Asks the root's leader for a namespace backup; returns empty if this node is that leader. */
     Optional<Backup> namespace(Target target) throws IOException {
         return others.atRoot(node -> node.backUp(Optional.empty(), target.name()));
     }

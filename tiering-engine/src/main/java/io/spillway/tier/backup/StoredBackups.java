@@ -29,9 +29,9 @@ import io.spillway.cloud.api.Listing;
 public record StoredBackups(List<Entry> all) {
     /** The most objects that a restore of one bucket reads. */
     static final int LONGEST_CHAIN = 16;
-    /** As long as objects in a target outlive their last reference, unless that is configured. */
+    /** This matches the default grace period of unreferenced remote objects. */
     private static final int DAYS = 7;
-    /** With the days, they keep at most 40 chains, so that a file's backups fit one page of a listing. */
+    /** With the daily backups, these rules keep at most 40 chains, so that a file's backups fit one listing page. */
     private static final List<Thinning> THINNING = List.of(new Thinning(Duration.ofMinutes(10), 6),
             new Thinning(Duration.ofHours(1), 24));
     /** Damage to a full backup spoils its whole chain, so no chain is continued for longer. */
@@ -84,7 +84,7 @@ public record StoredBackups(List<Entry> all) {
         return all.stream().findFirst();
     }
 
-    /** What a restore of this backup reads, the full one first; empty if any of it is missing. */
+    /** Returns the backups needed to restore this one, the full backup first, or an empty list if any is missing. */
     public List<Entry> chain(BackupName last) {
         List<Entry> chain = new ArrayList<>();
         BackupName wanted = last;

@@ -1,7 +1,6 @@
 /**
- * Backups of container files and of the namespace's file in targets: without one that holds a commit, no local byte of
- * it is released, so that the node is never the only holder of the pointers. How they are named is known here, to whoever
- * restores too.
+ * Backs up container files and the namespace file to targets, and defines the backups' names. Local bytes are released
+ * only after a backup includes their move's commit, so the node never holds the only pointers to them.
  */
 @NullMarked
 package io.spillway.tier.backup;

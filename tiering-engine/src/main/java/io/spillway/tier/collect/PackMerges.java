@@ -30,15 +30,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Merges the small packs of protected buckets, which get one each round. A merge takes one upload; an audit would ask for
- * each pack again and again. A look reads one page of each bucket's packs, and makes one merge of them at most. For one thread.
+ * Merges the small packs that protected buckets get each round, because one upload is cheaper than auditing them all
+ * repeatedly. Each pass reads one page of a bucket's packs and makes at most one merge. Not thread-safe.
  */
 public final class PackMerges {
     /** At a round every 10 seconds, a bucket gets a quarter of {@link #MOST} packs in this time. */
     public static final Duration EVERY = Duration.ofMinutes(10);
-    /** With fewer, the new pack would soon be merged again. */
+    /** With fewer packs, the merged pack would soon be merged again. */
     static final int FEWEST = 64;
-    /** Their keys have to fit one entry of the log, beside those of their versions. */
+    /** The keys of the packs and their versions must fit one log entry. */
     private static final int MOST = 256;
     /** A pack is small with less than this fraction of the target's limits. */
     private static final int FRACTION = 16;
@@ -52,7 +52,7 @@ public final class PackMerges {
     private final BackupMaker backups;
     private final TargetCircuitBreaker breaker;
     private final InstantSource clock;
-    /** The id of the last pack that is done with, for each protected bucket. */
+    /** The ID of the last pack processed in each protected bucket. */
     private final Map<ContainerRef, Long> passed = new HashMap<>();
 
     public PackMerges(ProtectedBuckets buckets, RemoteObjects objects, MovePipeline moves, BackupMaker backups,
@@ -91,7 +91,7 @@ public final class PackMerges {
         List<Held> small = page.stream().filter(pack -> isSmall(target, pack)).toList();
         List<Held> group = group(target, small);
         if (group.size() >= FEWEST || (group.size() > 1 && group.size() < small.size())) {
-            // Until then the class bills the old packs anyway, and the new one would come on top.
+            // Wait for the minimum storage duration, during which both the old and the new packs would be billed.
             Duration minimum = Duration.ofDays(buckets.policies().price(target.name())
                     .map(price -> price.there().least().days()).orElse(0));
             if (group.getLast().first().at().plus(minimum).isAfter(clock.instant())) {

@@ -24,15 +24,15 @@ import io.spillway.tier.move.MovePipeline;
 import io.spillway.tier.target.Target;
 
 /**
- * Moves the living objects of a pack into a new one, so that the dead bytes beside them can go. That happens when those are due, and
- * earlier if it costs less than to keep them.
+ * Compacts a pack by moving its live objects into a new one, when its dead bytes are due for erasure or earlier if that
+ * is cheaper.
  */
 public final class PackRewrites {
-    /** Each holds a pack in memory. There are at least two, for one may hang. */
+    /** Each rewrite holds a pack in memory. At least two may run, because one may hang. */
     private static final int AT_ONCE = Hardware.here().scale(2, 8, 1024);
-    /** So all early rewrites of an object's packs together move less than the first pack had. */
+    /** With this limit, all early rewrites of a pack together move less than its original size. */
     private static final double MOST_ALIVE = 0.5;
-    /** Room on a disk is worth something, and its requests nothing. */
+    /** A folder target has a cost for space and none for requests. */
     private static final Tariff FOLDER = Tariff.disks(1, "");
 
     private final MovePipeline moves;
@@ -44,9 +44,9 @@ public final class PackRewrites {
     private final Semaphore places = new Semaphore(AT_ONCE);
 
     /**
-     * @param restores of packs that cannot be read at once
-     * @param prices by target
-     * @param grace for which a pack stays after its rewrite
+     * @param restores restores archived packs
+     * @param prices the prices by target name
+     * @param grace how long a pack is kept after its rewrite
      */
     public PackRewrites(MovePipeline moves, Supplier<Instant> deadUntil, ArchiveRestores restores,
             Function<String, Optional<MovePrice>> prices,
@@ -59,7 +59,7 @@ public final class PackRewrites {
         this.alarms = alarms;
     }
 
-    /** When bytes that die now are due. */
+    /** Returns the compaction deadline for bytes that become dead now. */
     Instant deadUntil() {
         return deadUntil.get();
     }
@@ -79,9 +79,9 @@ public final class PackRewrites {
     }
 
     /**
-     * Answers whether all living objects have left the pack.
+     * Rewrites a pack, and returns whether all live objects have left it.
      *
-     * @throws IOException if something else than the target keeps them from it
+     * @throws IOException on a failure that is not the target's
      */
     boolean rewrite(Target target, ContainerRef container, RemoteObject pack) throws CloudException, IOException {
         places.acquireUninterruptibly();
@@ -99,8 +99,8 @@ public final class PackRewrites {
     }
 
     /**
-     * A rewrite that was due has failed. Once is no alarm: {@code tier.erase-within} leaves some days for it. Nor is a key that was
-     * destroyed, which has made the dead bytes unreadable.
+     * Raises an alarm if a due rewrite fails repeatedly; {@code tier.erase-within} allows some days for retries. A
+     * destroyed key raises none, because the dead bytes are then unreadable.
      */
     void failed(Optional<Target> target, DeadBytes note, String reason) {
         if (note.refusal().isPresent()
@@ -111,7 +111,7 @@ public final class PackRewrites {
         }
     }
 
-    /** Nothing is alive in a pack any more. */
+    /** Clears the alarm of a pack that has no live objects left. */
     void emptied(RemoteObject pack) {
         alarms.clear(alarm(pack));
     }

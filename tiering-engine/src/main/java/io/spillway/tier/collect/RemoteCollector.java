@@ -46,12 +46,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Works off the notes of remote bytes that are due. A note goes only when its bytes are gone; a refusal is written into
- * it with its reason, and it is tried again later, for ever. Each target has a thread of its own, since one that hangs must not keep
- * deleted bytes in the others.
+ * Deletes the remote bytes of garbage notes that are due. A note is removed only once its bytes are gone; a failure is
+ * recorded in it and retried indefinitely. Each target has its own thread, so one that hangs cannot delay the others.
  */
 public final class RemoteCollector {
-    /** What is in pairs, or in targets that are not there, has one thread for all. */
+    /** Pairs and unconfigured targets share the thread with this name. */
     private static final String OTHERS = "*";
     private static final Duration LOOK = Duration.ofSeconds(1);
     private static final int CONTAINERS = 100;
@@ -60,7 +59,7 @@ public final class RemoteCollector {
     /** Each try reads a whole pack from its target. */
     private static final Duration REWRITTEN_AGAIN = Duration.ofDays(1);
 
-    /** What another site is to remove is asked for so often, as long as it is there. */
+    /** How often to check whether another site has deleted its garbage. */
     private static final Duration OTHERS_AGAIN = Duration.ofDays(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(RemoteCollector.class);
@@ -76,22 +75,22 @@ public final class RemoteCollector {
     private final Failpoints failpoints;
     private final AlarmBook alarms;
     private final Predicate<String> silent;
-    /** By target: as many as there are, and one for the others. */
+    /** The collector threads, by target name. */
     private final Map<String, Thread> running = new ConcurrentHashMap<>();
-    /** Backups on their way, so that no two threads make the same. */
+    /** The backups in progress, so that threads do not duplicate one. */
     private final Map<Renewal, CompletableFuture<Optional<Instant>>> renewals = new ConcurrentHashMap<>();
 
     private record Renewal(ContainerRef container, String target) {}
 
     /**
-     * One look at what is due.
+     * One collection pass.
      *
-     * @param mine whether it works off the notes of a target
-     * @param removals by the store of their target
+     * @param mine selects the targets to collect
+     * @param removals the deleter for each target's store
      */
     private record Pass(Instant now, Predicate<String> mine, Map<CloudStore, RemoteRemoval> removals) {}
 
-    /** What became of the notes that were looked at. */
+    /** The numbers of notes that a pass settled and deferred. */
     public record Count(int settled, int deferred) {
         Count plus(Count other) {
             return new Count(settled + other.settled, deferred + other.deferred);
@@ -116,7 +115,7 @@ public final class RemoteCollector {
         this.alarms = alarms;
     }
 
-    /** Begins to work off what is due now, but for targets where that is still under way. */
+    /** Starts a background collection for each target that has none running. */
     public void begin() throws ObjectStoreException {
         if (garbage.containersWithGarbage(now(), Optional.empty(), 1).isEmpty()) {
             return;
@@ -140,7 +139,7 @@ public final class RemoteCollector {
         }));
     }
 
-    /** Ends what is under way, and waits for it so long at most. The next start does the rest. */
+    /** Interrupts the collections, and waits up to the limit. They resume after the next start. */
     public void end(Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
         List<Thread> threads = List.copyOf(running.values());
@@ -150,7 +149,7 @@ public final class RemoteCollector {
         }
     }
 
-    /** Works off what is due now in every target, one after the other. */
+    /** Collects the due garbage of all targets in this thread. */
     public Count run() throws ObjectStoreException {
         return run(_ -> true);
     }
@@ -172,7 +171,7 @@ public final class RemoteCollector {
         try {
             return collect(container, pass);
         } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
-            // Its notes stay; those of the other containers do not wait for it.
+            // This container's notes remain, and the pass continues with the others.
             LOG.warn("remote garbage of bucket {} is not collected now: {}", container, e.getMessage());
             return new Count(0, 0);
         }
@@ -192,7 +191,7 @@ public final class RemoteCollector {
                     continue;
                 }
                 if (isPaused(note)) {
-                    // To write that into each note would keep those of other targets waiting.
+                    // Deferring each note of a paused target would delay the other targets.
                     continue;
                 }
                 if (isFirstRemoval(note)) {
@@ -208,7 +207,7 @@ public final class RemoteCollector {
             }
             count = count.plus(workOff(container, ready, pass));
             if (wanted) {
-                // Those behind are due even later, and may be very many.
+                // The remaining notes are due even later, and may be very many.
                 return count;
             }
             after = Optional.of(page.getLast());
@@ -220,7 +219,7 @@ public final class RemoteCollector {
     private static String targetOf(GarbageNote note) {
         return switch (note) {
             case LocalChunks _,ExpiredVersions _ ->
-                throw new IllegalArgumentException("the cluster removes what is here");
+                throw new IllegalArgumentException("local garbage is collected by the cluster");
             case RemoteBytes bytes -> bytes.remote().target();
             case DeadBytes dead -> dead.remote().target();
             case RemoteAttempt attempt -> attempt.target();
@@ -232,16 +231,18 @@ public final class RemoteCollector {
                 || found.members().stream().anyMatch(member -> member.ownership().holdsDeletions())).isPresent();
     }
 
-    /** Bytes that a backup may still point to: of an attempt none does, and a refusal came after the question. */
+    /**
+     * Returns whether a backup may still refer to the bytes. None refers to an attempt, and a refused note has passed
+     * this check before.
+     */
     private static boolean isFirstRemoval(GarbageNote note) {
         return note instanceof RemoteBytes bytes && bytes.refusal().isEmpty();
     }
 
     /**
-     * Until when the newest backup of every target that can be reached knows what has become due. What became due later is
-     * kept: should the node be lost now, it would be restored with pointers to these bytes. A backup that is too old for
-     * that is made anew. A target that is away does not count while another has a backup: deleted bytes have to leave, and
-     * nobody would restore from the older one.
+     * Returns the time covered by the newest backups in all reachable targets, renewing old backups first. Garbage due
+     * after that time is kept, because a restore would still refer to it. An unreachable target is ignored while
+     * another has a backup: deleted data must be erased, and a restore would use the newer backup.
      */
     private Instant backedUp(ContainerRef container, Instant now) throws ObjectStoreException {
         Optional<Instant> reached = Optional.empty();
@@ -262,11 +263,11 @@ public final class RemoteCollector {
         return reached.orElse(all);
     }
 
-    /** Empty if the target cannot be reached now, or does not answer. */
+    /** Renews a backup, and returns the time that it covers; empty if the target is unreachable. */
     private Optional<Instant> renewed(ContainerRef container, Target target, Instant former)
             throws ObjectStoreException {
         if (silent.test(target.name())) {
-            // Each backup that is begun there keeps a thread.
+            // Each backup to an unresponsive target would hold a thread.
             return Optional.empty();
         }
         Renewal renewal = new Renewal(container, target.name());
@@ -275,11 +276,11 @@ public final class RemoteCollector {
             Thread.ofPlatform().daemon().name("tiering-garbage-backup").start(() -> {
                 try {
                     Optional<Instant> renewed = renew(container, target, former);
-                    // First, or the next pass could take this backup for a new one.
+                    // Remove the entry before completing it, or the next pass could mistake this backup for a new one.
                     renewals.remove(renewal, begun);
                     begun.complete(renewed);
                 } catch (ObjectStoreException | RuntimeException | Error e) {
-                    // Whoever waits has to hear of it, however bad it is.
+                    // Pass on even an Error, or the waiting threads would hang.
                     begun.completeExceptionally(e);
                 } finally {
                     renewals.remove(renewal, begun);
@@ -291,12 +292,12 @@ public final class RemoteCollector {
             try {
                 return made.get(LOOK.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException _) {
-                // A large bucket takes its time.
+                // Keep waiting, because a large bucket's backup is slow.
             } catch (ExecutionException e) {
                 switch (e.getCause()) {
                     case ObjectStoreException fault -> throw fault;
                     case Error worst -> throw worst;
-                    case null, default -> throw new IllegalStateException("a backup failed by a defect", e.getCause());
+                    case null, default -> throw new IllegalStateException("a backup failed with an internal error", e.getCause());
                 }
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
@@ -323,9 +324,11 @@ public final class RemoteCollector {
         }
     }
 
-    /** Bytes in a pack that others need still cost a note only; the last that leaves takes the pack along. */
+    /**
+     * Processes due notes. A shared pack is deleted only with its last reference; earlier ones just drop their notes.
+     */
     private Count workOff(ContainerRef container, List<GarbageNote> ready, Pass pass) throws ObjectStoreException {
-        // Also after a refusal: what another site still had may be needed here again.
+        // Refused notes are included, because bytes that another site kept may be referenced here again.
         Set<Long> shares = ready.stream().filter(RemoteBytes.class::isInstance).map(GarbageNote::id)
                 .collect(Collectors.toSet());
         Set<Long> last = shares.isEmpty()
@@ -344,7 +347,7 @@ public final class RemoteCollector {
         return count;
     }
 
-    /** If that fails, the pack's note stays as it is, and the pack is rewritten when that is due. */
+    /** Rewrites a pack early if that is cheaper. After a failure, it is still rewritten when its note is due. */
     private void rewriteIfCheaper(ContainerRef container, RemoteObject pack) throws ObjectStoreException {
         Optional<Target> target = targets.find(pack.target()).filter(_ -> targets.evacuation(pack.target()).isEmpty());
         Optional<Worn> worn = garbage.worn(container, pack);
@@ -370,7 +373,7 @@ public final class RemoteCollector {
         }
         Finding finding = switch (note) {
             case LocalChunks _,ExpiredVersions _ ->
-                throw new IllegalArgumentException("the cluster removes what is here");
+                throw new IllegalArgumentException("local garbage is collected by the cluster");
             case RemoteBytes bytes -> finding(bytes.remote().target(), bytes.remote().fingerprint(),
                     target -> removal(target, pass).object(container, bytes.remote()));
             case DeadBytes dead -> finding(dead.remote().target(), dead.remote().fingerprint(),
@@ -406,7 +409,10 @@ public final class RemoteCollector {
         }
     }
 
-    /** Another site removes what is in its target. Should it be lost before, the note is still here. */
+    /**
+     * Defers a note whose target belongs to another site, which deletes the bytes. The note stays until then, in case
+     * that site is lost.
+     */
     private Count leave(ContainerRef container, GarbageNote note, Target others) throws ObjectStoreException {
         if (note instanceof RemoteBytes bytes && isGone(others, bytes.remote())) {
             garbage.settle(container, List.of(note.id()));
@@ -415,7 +421,7 @@ public final class RemoteCollector {
         Instant later = now().plus(OTHERS_AGAIN);
         garbage.defer(container, switch (note) {
             case LocalChunks _,ExpiredVersions _ ->
-                throw new IllegalArgumentException("the cluster removes what is here");
+                throw new IllegalArgumentException("local garbage is collected by the cluster");
             case RemoteBytes bytes ->
                 new RemoteBytes(note.id(), later, bytes.remote(), Optional.empty(), bytes.wayBack(),
                         bytes.moreWaysBack());
@@ -425,7 +431,7 @@ public final class RemoteCollector {
         return new Count(0, 1);
     }
 
-    /** What is absent is gone only where the target is known to be there. */
+    /** Returns whether the object is absent from a target whose owner marker is readable. */
     private static boolean isGone(Target target, RemoteObject remote) {
         try {
             StoredObject _ = target.store().recorded(target.exact(remote).ref());
@@ -446,12 +452,11 @@ public final class RemoteCollector {
                 _ -> new RemoteRemoval(target, failpoints, now().minus(settings.longestUpload())));
     }
 
-    /** What the target said when the bytes of a note were to be removed. */
+    /** The result of deleting a note's bytes. */
     private sealed interface Finding {
-        /** The key holds nothing, and held nothing before we came. */
+        /** The object was already absent. */
         record Absent() implements Finding {}
 
-        /** It was there, and we removed it. */
         record Removed() implements Finding {}
 
         record Failed(String reason) implements Finding {}
@@ -459,14 +464,14 @@ public final class RemoteCollector {
 
     @FunctionalInterface
     private interface Removing {
-        /** Whether anything was there and went. */
+        /** Returns whether anything was deleted. */
         boolean remove(Target target) throws CloudException, IOException;
     }
 
     private Finding finding(String name, String fingerprint, Removing removing) {
         Optional<Target> target = targets.find(name);
         if (target.isEmpty()) {
-            return new Finding.Failed("target " + name + " is not there; add it again so that its garbage can go");
+            return new Finding.Failed("target " + name + " does not exist; add it again so that its garbage can be collected");
         }
         if (!target.get().fingerprint().equals(fingerprint)) {
             return new Finding.Failed("target " + name
@@ -476,7 +481,7 @@ public final class RemoteCollector {
             return new Finding.Failed("target " + name + " is paused");
         }
         try {
-            // What is absent counts as removed only where we know that we look at the right place.
+            // Absence counts as deletion only after the target's identity is verified.
             target.get().ownership().prove();
             boolean found = removing.remove(target.get());
             breaker.answered(target.get());
@@ -501,7 +506,7 @@ public final class RemoteCollector {
     private Optional<GarbageNote> later(RemoteBytes note, Finding finding, Instant now) {
         return switch (finding) {
             case Finding.Absent _,Finding.Removed _ -> Optional.empty();
-            // The way back goes: nobody knows whether the bytes are still there.
+            // Drop the rollback location, because the bytes may be gone.
             case Finding.Failed(String reason) -> Optional
                     .of(new RemoteBytes(note.id(), now.plus(settings.retry()), note.remote(), Optional.of(reason),
                             Optional.empty()));
@@ -528,7 +533,7 @@ public final class RemoteCollector {
                 Optional.empty();
             case Finding.Absent _ -> {
                 Instant since = note.absentSince().orElse(now);
-                // One millisecond past it, since "further apart than" is what settles.
+                // Add a millisecond, because settling requires strictly more than the longest upload.
                 yield Optional.of(later(note, since.plus(settings.longestUpload()).plusMillis(1), Optional.of(since),
                         Optional.empty()));
             }

@@ -27,21 +27,20 @@ import io.spillway.tier.fault.Step;
 import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.target.Target;
 
-/** Removes what notes stand for from their target, and nothing else. It is made for one pass and one thread. */
+/** Deletes exactly the objects that garbage notes name from one target. An instance serves one pass on one thread. */
 final class RemoteRemoval {
-    /** Versions whose twins are remembered. */
     private static final int MOST_KNOWN = 20_000;
 
     private final Target target;
     private final Failpoints failpoints;
     private final Instant old;
     /**
-     * Versions that have the same mark, by each of them. Whoever writes a key often leaves many notes of it, and each version is
-     * asked for its mark once in a pass.
+     * Maps each version to those with the same mark. A frequently written key has many notes, and this reads each mark
+     * only once per pass.
      */
     private final Map<ExactRef, List<ExactRef>> twins = new HashMap<>();
 
-    /** @param old what was begun before this time is not on its way any more */
+    /** @param old uploads begun before this time are abandoned */
     RemoteRemoval(Target target, Failpoints failpoints, Instant old) {
         this.target = target;
         this.failpoints = failpoints;
@@ -49,8 +48,8 @@ final class RemoteRemoval {
     }
 
     /**
-     * Removes what a note of an object names. The note of a backup of its own container is written when that goes, so that
-     * nobody makes or prunes another, and a crash may have left others beside it: then all of that container go.
+     * Deletes a note's object. A note of the container's own backup means that the container was deleted, so all its
+     * backups are deleted, including any left by a crash.
      */
     boolean object(ContainerRef container, RemoteObject remote) throws CloudException {
         Optional<String> backups = BackupKeys.folderOf(target.exact(remote).key(), container);
@@ -81,7 +80,9 @@ final class RemoteRemoval {
         };
     }
 
-    /** Removes exactly this object; another one that stands under its key is left alone, for it is not what we wrote. */
+    /**
+     * Deletes exactly this object. A different object under its key is left alone, because Spillway did not write it.
+     */
     private boolean exactly(RemoteObject remote) throws CloudException {
         ExactRef exact = target.exact(remote);
         try {
@@ -93,7 +94,7 @@ final class RemoteRemoval {
         return true;
     }
 
-    /** A repeated request may have brought the object twice under its own name. Both have the same mark. */
+    /** Returns the version and its duplicates with the same mark, which a retried native upload can create. */
     private List<ExactRef> withTwins(ExactRef exact) throws CloudException {
         List<ExactRef> known = twins.get(exact);
         if (known != null) {
@@ -117,9 +118,8 @@ final class RemoteRemoval {
     }
 
     /**
-     * Removes what an attempt has left: its unfinished uploads, and every version under its key. Where the key is an object's
-     * own name, others write to it as well. Then only versions with the attempt's mark go, and uploads that are its own or
-     * given up long ago.
+     * Deletes an attempt's unfinished uploads and all versions of its key. Other writers share native keys, so there it
+     * deletes only versions with the attempt's mark, and its own or long-abandoned uploads.
      */
     boolean attempt(RemoteAttempt attempt) throws CloudException {
         CloudKey key = target.cloudKey(attempt.remoteKey());

@@ -1,6 +1,6 @@
 /**
- * Removing remote bytes that nothing refers to: garbage notes of remote objects and of attempts, by exact key and
- * version, on a target that has proven to be the one that holds them. Local chunk files are the cluster's own upkeep.
+ * Deletes unreferenced remote bytes by exact key and version, after verifying the target's identity. The cluster
+ * collects local chunk files itself.
  */
 @NullMarked
 package io.spillway.tier.collect;

@@ -26,9 +26,9 @@ import io.spillway.tier.pack.BlockInput;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.pack.PackName.DataKey;
 
-/** Reads a target's objects as they were before they were encrypted. Plain ones are read as they are. */
+/** Reads a target's objects, decrypting those that are encrypted. */
 public final class DecryptingReader {
-    /** What {@link #pack} fetches of an encrypted one, unless it has more entries than usual. */
+    /** The bytes that {@link #pack} fetches for the table of a typical encrypted pack. */
     public static final int TABLE_BYTES = EncryptedPack.USUAL_FRONT;
 
     private final CloudReader target;
@@ -51,12 +51,12 @@ public final class DecryptingReader {
                 : new Decrypted(ref, unwrap(wrapped.get(), ref.key()), section(entry), range);
     }
 
-    /** Whether what {@link #open} gives of this pack is decrypted, and so is what was written. */
+    /** Returns whether the pack is encrypted, so that {@link #open} authenticates its bytes. */
     public static boolean decrypts(CloudKey pack) {
         return dataKey(pack).isPresent();
     }
 
-    /** What holds all of an entry in the target. */
+    /** Returns an entry's byte range in the stored pack. */
     public static ReadRange.Part place(CloudKey pack, PackEntry entry) {
         return new ReadRange.Part(entry.offset(),
                 dataKey(pack).isEmpty() ? entry.length() : section(entry).end() - entry.offset());
@@ -110,18 +110,18 @@ public final class DecryptingReader {
         return new Sections(entry.offset(), Math.toIntExact(entry.length()));
     }
 
-    /** A pack as it was before it was encrypted, with all that it says of itself. */
+    /** The plaintext of a whole pack, including its own metadata. */
     public record ClearPack(long length, Ranges ranges) {
-        /** Each is one request. */
+        /** Opens byte ranges, with one request each. */
         public interface Ranges {
             CloudContent open(ReadRange.Part range) throws CloudException;
         }
     }
 
     /**
-     * For those who need more than an entry. Of an encrypted pack, the table is fetched for that.
+     * Opens a whole pack, fetching its table if it is encrypted.
      *
-     * @param length that it should have in the target
+     * @param length the expected stored length
      */
     public ClearPack pack(CloudRef ref, long length) throws CloudException {
         Optional<DataKey> wrapped = dataKey(ref.key());
@@ -134,10 +134,9 @@ public final class DecryptingReader {
     }
 
     /**
-     * An object as it stands in the target, to be copied or proven. Encrypted bytes are given only if they are those that were
-     * written.
+     * Returns an object's stored bytes for copying or verification. Encrypted bytes are authenticated as they are read.
      *
-     * @param length and CRC-32C that it should have there
+     * @param length the expected stored length
      */
     public CloudSource stored(CloudRef ref, long length, String crc32c) throws CloudException {
         Optional<DataKey> wrapped = dataKey(ref.key());
@@ -178,7 +177,7 @@ public final class DecryptingReader {
         }
     }
 
-    /** A backup is good, and nobody here can read it; an older one that can be read does not stand for it. */
+    /** A backup is intact, but its key is unavailable. An older, readable backup must not be used in its place. */
     public static final class MissingKeyException extends IOException {
         private final boolean shredded;
 
@@ -238,7 +237,7 @@ public final class DecryptingReader {
         }
     }
 
-    /** Clear bytes of a range, out of its blocks. */
+    /** Streams the plaintext of a range, block by block. */
     private final class Decrypted implements CloudContent {
         private final EncryptedObject object;
         private final Sections sections;

@@ -29,13 +29,13 @@ final class EncryptedObject {
 
     private static final long MAGIC = 0x5350_494c_4352_5950L; // SPILCRYP
     private static final int FORMAT = 2;
-    /** Those of the largest pack. */
+    /** The largest pack has this many sections. */
     private static final int MOST_SECTIONS = (2 << 20) + 1;
 
     private final CloudKey name;
     private final SecretKey key;
     private final Cipher cipher;
-    /** The name, then room for section and block. */
+    /** The associated data: the object's name, then the section and the block number. */
     private final ByteBuffer associated;
 
     EncryptedObject(CloudKey name, SecretKey key) {
@@ -50,7 +50,6 @@ final class EncryptedObject {
         this.associated = ByteBuffer.allocate(text.length + Long.BYTES + Integer.BYTES).put(text);
     }
 
-    /** What stands before the blocks. */
     record Header(int sections, DataKey key) {
         byte[] encode() {
             ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).putLong(MAGIC).putInt(FORMAT).putInt(sections)
@@ -58,7 +57,7 @@ final class EncryptedObject {
             return header.putInt(crc(header.array())).array();
         }
 
-        /** Empty if the bytes do not begin with the header of an encrypted object that this release knows. */
+        /** Decodes an encrypted object's header, or returns empty if this release does not recognise it. */
         static Optional<Header> decode(byte[] bytes) {
             try {
                 ByteBuffer header = ByteBuffer.wrap(bytes);
@@ -82,23 +81,21 @@ final class EncryptedObject {
             return Digests.crc32c(ByteBuffer.wrap(header, 0, HEADER_BYTES - Integer.BYTES));
         }
 
-        /** Bytes of the header and the table. */
         int front() {
             return (int) table(sections).end();
         }
     }
 
-    /** The table has the length of each section, and is encrypted as one more. */
+    /** Lays out the table of section lengths, which is encrypted as a section of its own. */
     private static Sections table(int sections) {
         return new Sections(HEADER_BYTES, sections * Integer.BYTES);
     }
 
-    /** Where sections of these lengths stand. */
+    /** Lays out sections of these lengths after the header and table. */
     static Sections sections(int[] lengths) {
         return new Sections(table(lengths.length).end(), lengths);
     }
 
-    /** The header and the table. */
     byte[] front(DataKey wrapped, int[] lengths) {
         Header header = new Header(lengths.length, wrapped);
         byte[] front = ByteBuffer.allocate(header.front()).put(header.encode()).array();
@@ -112,7 +109,7 @@ final class EncryptedObject {
         return front;
     }
 
-    /** The sections that a table tells; empty if it is cut off, or not the one that was written. */
+    /** Decrypts the table of sections; empty if it is truncated or fails authentication. */
     Optional<Sections> sections(Header header, byte[] front) {
         Sections table = table(header.sections());
         byte[] clear = new byte[(int) table.length()];
@@ -148,7 +145,7 @@ final class EncryptedObject {
         }
     }
 
-    /** Takes the block that comes next and decrypts it. One that fails is taken from the other copy, if there is one. */
+    /** Reads and decrypts the next block, falling back to the other mirror if it is corrupt. */
     void read(CloudContent content, Block block, byte[] stored, byte[] clear) throws CloudException {
         while (true) {
             ByteBuffer buffer = ByteBuffer.wrap(stored, 0, block.stored());
@@ -165,7 +162,7 @@ final class EncryptedObject {
         return new CloudException.Corrupt("\"" + name + "\" is damaged: it cannot be decrypted with its own key");
     }
 
-    /** No nonce comes twice: the key is the object's own, and no two of its blocks stand at one offset. */
+    /** Nonces are unique, because each object has its own key and each block its own offset. */
     private void begin(int mode, Block block) throws GeneralSecurityException {
         cipher.init(mode, key, new GCMParameterSpec(8 * Sections.TAG,
                 ByteBuffer.allocate(12).putInt(0).putLong(block.offset()).array()));

@@ -19,12 +19,11 @@ import io.spillway.tier.pack.PackName.DataKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An encrypted pack in a target, for those who need more of it than an entry. They fetch its table first, once. Whoever may write to the
- * target can forge a length and a CRC-32C, so no byte is given before its block has been decrypted. What fails is read from the other
- * copy, if there is one.
+ * Reads a whole encrypted pack, fetching its table once. A writer to the target can forge a length and a CRC-32C, so
+ * each block is authenticated before it is returned. A corrupt block is read from the other mirror, if any.
  */
 final class EncryptedPack {
-    /** Header and table of a pack of 4,096 objects fit in. */
+    /** This fits the header and table of a pack of 4,096 objects. */
     static final int USUAL_FRONT = 33 << 10;
 
     private final CloudReader target;
@@ -34,7 +33,7 @@ final class EncryptedPack {
     private final SecretKey key;
     private volatile @Nullable Front front;
 
-    /** @param length that it should have in the target */
+    /** @param length the expected stored length */
     EncryptedPack(CloudReader target, CloudRef ref, long length, DataKey wrapped, SecretKey key) {
         this.target = target;
         this.ref = ref;
@@ -43,8 +42,8 @@ final class EncryptedPack {
         this.key = key;
     }
 
-    /** The header with the table, and what they tell. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    /** The stored header and table, and the sections that they describe. */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     private record Front(byte[] bytes, Sections sections) {}
 
     Sections sections() throws CloudException {
@@ -60,7 +59,7 @@ final class EncryptedPack {
         return known;
     }
 
-    /** @param longer how often a header may ask for more: once for each copy, since one may be forged */
+    /** @param longer how often a header may trigger a larger fetch: once per mirror, since one may be forged */
     private Front fetchFront(int wanted, int longer) throws CloudException {
         try (CloudContent content = target.open(ref, ReadRange.of(0, wanted))) {
             while (true) {
@@ -85,7 +84,7 @@ final class EncryptedPack {
         }
     }
 
-    /** Its bytes as they stand in the target, to be copied or proven. */
+    /** Returns the authenticated ciphertext, for copying or verification. */
     CloudSource stored(String crc32c) {
         return new CloudSource() {
             @Override

@@ -20,7 +20,7 @@ import io.spillway.tier.pack.PackLayout;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.pack.PackName.DataKey;
 
-/** Another source's bytes as a target gets them; the same ones each time that they are read. */
+/** Encrypts another source. Every read yields the same ciphertext. */
 public final class EncryptedSource implements CloudSource {
     /** The table has four bytes for the length of a section. */
     private static final int LONGEST_SECTION = 1 << 30;
@@ -30,7 +30,7 @@ public final class EncryptedSource implements CloudSource {
     private final SecretKey key;
     private final byte[] front;
     private final Sections sections;
-    /** Learned as the bytes are sent, since to encrypt them for it alone costs as much as to send them. */
+    /** The checksum is computed during the upload, because a separate encryption pass would cost as much again. */
     private final StretchedCrc32c crc32c;
 
     private EncryptedSource(CloudKey name, CloudSource clear, int[] lengths, EncryptionKey account, DataKey wrapped)
@@ -47,9 +47,9 @@ public final class EncryptedSource implements CloudSource {
     }
 
     /**
-     * For a pack, whose entries are read one by one: its name tells its key.
+     * Encrypts a pack so that entries can be read singly.
      *
-     * @param name of this pack alone; it never gets other bytes
+     * @param name contains the wrapped key, and must never be reused for other bytes
      */
     public static CloudSource under(CloudKey name, CloudSource pack, PackLayout layout, EncryptionKey account)
             throws CloudException {
@@ -57,14 +57,14 @@ public final class EncryptedSource implements CloudSource {
                 PackName.of(name).flatMap(PackName::dataKey).orElseThrow());
     }
 
-    /** For an object that is always read whole: its header tells its key. */
+    /** Encrypts an object that is always read whole. Its header contains the wrapped key. */
     public static CloudSource whole(CloudKey name, CloudSource clear, EncryptionKey account) throws CloudException {
         int[] lengths = IntStream.range(0, (int) Math.max(1, Math.ceilDiv(clear.length(), LONGEST_SECTION)))
                 .map(i -> (int) Math.min(LONGEST_SECTION, clear.length() - (long) i * LONGEST_SECTION)).toArray();
         return new EncryptedSource(name, clear, lengths, account, ObjectKeys.generate(account));
     }
 
-    /** Where the entries of a pack stand once it is encrypted, as the directory keeps it. */
+    /** Returns the entries' positions in the encrypted pack, as the directory stores them. */
     public static List<PackEntry> entries(PackLayout layout) {
         int[] lengths = lengths(layout);
         Sections sections = EncryptedObject.sections(lengths);
@@ -72,7 +72,7 @@ public final class EncryptedSource implements CloudSource {
                 .mapToObj(i -> new PackEntry(sections.begin(2 * i + 1), lengths[2 * i + 1])).toList();
     }
 
-    /** What the pack says of itself takes turns with the bytes of its entries. */
+    /** Returns the section lengths, which alternate between pack metadata and entry data. */
     private static int[] lengths(PackLayout layout) {
         int[] lengths = new int[2 * layout.entries().size() + 1];
         int next = 0;

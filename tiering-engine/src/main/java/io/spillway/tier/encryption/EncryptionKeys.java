@@ -9,28 +9,28 @@ import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cluster.api.encryption.EncryptionKey;
 import io.spillway.cluster.api.name.AccountName;
 
-/** The keys for one target; the appliance keeps them. Without more than {@link #find}, new bytes are plain. */
+/** Supplies the encryption keys for one target. If only {@link #find} is implemented, new objects are not encrypted. */
 @FunctionalInterface
 public interface EncryptionKeys {
-    /** Of a target that has nothing encrypted. */
+    /** The keys of a target without encryption. */
     EncryptionKeys NONE = _ -> Optional.empty();
 
     /**
-     * What new bytes of the account are encrypted with; empty if they are not. The target holds a wrapped copy of the key
-     * when this returns, so that nothing stands there that a restore could not read.
+     * Returns the key for the account's new objects; empty if they are not encrypted. The wrapped key is in the target
+     * when this returns, so a restore can always decrypt them.
      */
     default Optional<EncryptionKey> of(AccountName account) throws CloudException, IOException {
         return Optional.empty();
     }
 
-    /** The same for what belongs to no account. */
+    /** Returns the key for data that belongs to no account, with the guarantee of {@link #of}. */
     default Optional<EncryptionKey> ofNamespace() throws CloudException, IOException {
         return Optional.empty();
     }
 
     /** Makes sure that the target holds a wrapped copy of the account's key, if any is made, though its own bytes may be plain. */
     default void hold(AccountName account) throws CloudException, IOException {
-        // Whoever makes no keys has none to bring.
+        // Without encryption, there is no key to upload.
     }
 
     /** Verifies the wrapped copy of every key in the target, and replaces those that are missing or damaged. */
@@ -41,7 +41,7 @@ public interface EncryptionKeys {
         return List.of();
     }
 
-    /** Of two targets that hold the same bytes: encrypted, if either wants it. Each then holds what a restore from there needs. */
+    /** Combines the keys of a pair, which encrypts if either member does. Both members receive the wrapped keys. */
     static EncryptionKeys both(EncryptionKeys first, EncryptionKeys second) {
         return new EncryptionKeys() {
             @Override

@@ -5,23 +5,23 @@ import java.util.Arrays;
 import io.spillway.cloud.api.CloudReader.ReadRange;
 
 /**
- * Where the blocks of an encrypted object stand. Each entry of a pack is a section, and so is what stands between two entries. No block
- * holds bytes of two sections, so a reader fetches nothing of an object's neighbours.
+ * The block layout of an encrypted object. Each pack entry, and each gap between entries, is a section. No block spans
+ * sections, so a reader fetches nothing of neighbouring objects.
  */
 final class Sections {
-    /** Small, since a reader fetches whole blocks; the tag of each is a thousandth of it. */
+    /** Blocks are small because readers fetch them whole. The tag adds a thousandth. */
     static final int BLOCK = 16 << 10;
     static final int TAG = 16;
 
-    /** Where each section begins, and the last one ends: before the encryption, and in the target. */
+    /** The section boundaries in the plaintext and in the stored object. */
     private final long[] clear;
     private final long[] stored;
 
     /**
-     * Lays sections out, one behind the other.
+     * Lays out consecutive sections.
      *
-     * @param begin of the first in the target
-     * @param lengths before the encryption
+     * @param begin the stored offset of the first
+     * @param lengths the plaintext lengths
      */
     Sections(long begin, int... lengths) {
         clear = new long[lengths.length + 1];
@@ -34,12 +34,12 @@ final class Sections {
     }
 
     /**
-     * What is encrypted as one.
+     * One unit of encryption.
      *
-     * @param section where its section begins in the target; for an entry, that is what the directory's pointer says
-     * @param number in its section, from 0
-     * @param clearOffset of its first byte before the encryption
-     * @param length before the encryption
+     * @param section the stored offset of its section, as in the directory's pointer to an entry
+     * @param number its index in the section
+     * @param clearOffset its plaintext offset
+     * @param length its plaintext length
      */
     record Block(long section, int number, long clearOffset, int length) {
         long offset() {
@@ -55,7 +55,7 @@ final class Sections {
         }
     }
 
-    /** Of all sections before the encryption. */
+    /** Returns the total plaintext length. */
     long length() {
         return clear[clear.length - 1];
     }
@@ -68,29 +68,25 @@ final class Sections {
         return stored[stored.length - 1];
     }
 
-    /** Room for any of the blocks before the encryption. */
     byte[] clearBuffer() {
         return new byte[(int) Math.min(BLOCK, length())];
     }
 
-    /** The same in the target. */
     byte[] storedBuffer() {
         return new byte[(int) Math.min(BLOCK, length()) + TAG];
     }
 
-    /** The block that holds a byte, by its offset before the encryption. */
     Block atClear(long offset) {
         int section = holding(clear, offset);
         return block(section, (int) ((offset - clear[section]) / BLOCK));
     }
 
-    /** The same by its offset in the target. */
     Block atStored(long offset) {
         int section = holding(stored, offset);
         return block(section, (int) ((offset - stored[section]) / (BLOCK + TAG)));
     }
 
-    /** What has to be fetched for some clear bytes. */
+    /** Returns the stored range that covers a plaintext range. */
     ReadRange.Part around(ReadRange.Part range) {
         long begin = atClear(range.offset()).offset();
         return new ReadRange.Part(begin, atClear(range.end() - 1).end() - begin);

@@ -6,7 +6,7 @@ import java.util.Objects;
 import io.spillway.line.BulkInput;
 import io.spillway.tier.encryption.Sections.Block;
 
-/** An encrypted object as it stands in a target, from any offset on. Its blocks are asked for one after the other. */
+/** Streams an encrypted object's stored bytes from any offset, producing its blocks in order. */
 abstract class StoredStream extends BulkInput {
     private final Sections sections;
     private final byte[] buffer;
@@ -24,7 +24,7 @@ abstract class StoredStream extends BulkInput {
         this.position = offset;
     }
 
-    /** Puts the bytes of the next block there, with its tag. */
+    /** Writes the next block's ciphertext and tag into the array. */
     abstract void make(Block block, byte[] into, int at) throws IOException;
 
     @Override

@@ -1,6 +1,6 @@
 /**
- * Bytes as they stand in a target that is not to read them: the format that docs/internals/formats/encrypted-object.md
- * describes, made from a source and read back, whole or in ranges. Where keys are kept is not known here.
+ * Writes and reads encrypted objects, whole or by range, in the format of docs/internals/formats/encrypted-object.md.
+ * This package does not store keys.
  */
 @NullMarked
 package io.spillway.tier.encryption;

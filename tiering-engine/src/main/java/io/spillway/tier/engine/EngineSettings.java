@@ -13,12 +13,14 @@ import io.spillway.tier.target.TargetWatch;
 import io.spillway.tier.timeline.Timeline;
 
 /**
- * How the engine works.
+ * The settings of the tiering engine.
  *
- * @param parallelMoves {@code tier.parallel-moves}: the most moves to one target at a time, and recalls; each holds a few buffers
- * @param besideClients {@code tier.beside-clients}: bytes of small objects that move in a second while clients use the store
- * @param adaptive whether that is only where the rate begins, to follow the clients' latency from there
- * @param interval {@code tier.interval}: how long it rests when it is not woken
+ * @param parallelMoves {@code tier.parallel-moves}: the maximum concurrent moves per target, and recalls; each holds a
+ *     few buffers
+ * @param besideClients {@code tier.busy-rate-limit}: the bytes per second of small objects moved while clients are
+ *     active
+ * @param adaptive whether that rate then adapts to client latency
+ * @param interval {@code tier.interval}: the pause between passes, unless woken
  */
 public record EngineSettings(int parallelMoves, long besideClients, boolean adaptive, Duration interval,
         MoveSettings move,
@@ -34,14 +36,14 @@ public record EngineSettings(int parallelMoves, long besideClients, boolean adap
             throw new IllegalArgumentException("tier.parallel-moves must be 1 to 256, it is " + parallelMoves);
         }
         if (besideClients < 0) {
-            throw new IllegalArgumentException("tier.beside-clients is not negative; it is " + besideClients);
+            throw new IllegalArgumentException("tier.busy-rate-limit must not be negative; it is " + besideClients);
         }
         if (!interval.isPositive()) {
             throw new IllegalArgumentException("tier.interval must be positive, it is " + interval);
         }
     }
 
-    /** These settings as a forecast needs them, with two that are not the engine's own. */
+    /** Returns the settings that a cost forecast needs. */
     public Conditions.Upkeep upkeep(Duration backupEvery, long inlineBytes) {
         return new Conditions.Upkeep(move.releaseGrace(), Expiry.KEPT, collect.grace(), move.packs().dead(),
                 backupEvery, TargetWatch.EVERY,

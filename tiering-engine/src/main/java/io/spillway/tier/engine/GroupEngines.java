@@ -40,9 +40,9 @@ final class GroupEngines {
     private static final List<String> BUCKET_ALARMS = List.of("backup of bucket ", "old backups in ",
             "deleted objects in ",
             "copies of objects in ", "object lock of bucket ", "restores in ", "locks of protected bucket ");
-    /** With those, all that a group's leader reports. The root's leader derives the rest itself. */
+    /** The other alarm subjects that a group's leader reports. The root's leader derives the rest itself. */
     private static final List<String> NODE_ALARMS = List.of("target ", "room in ", "object ", "webhook ");
-    /** What a node's last scan may take beyond its limit. */
+    /** A node's last scan may exceed its time limit by this much. */
     private static final Duration OVERRUN = Duration.ofSeconds(10);
 
     private final TieringPorts ports;
@@ -126,7 +126,7 @@ final class GroupEngines {
             try {
                 Optional<Boolean> _ = others.atLeader(buckets.getFirst(), node -> node.planned(buckets, urgent));
             } catch (IOException e) {
-                LOG.debug("A leader was not told of new moves, and finds them later", e);
+                LOG.debug("Could not notify a leader of new moves; its next scan finds them", e);
             }
         }
     }
@@ -145,7 +145,7 @@ final class GroupEngines {
         Set<Integer> missing = new HashSet<>(homes.values());
         answers.forEach(settled -> settled.orElseThrow().forEach(missing::remove));
         if (!missing.isEmpty()) {
-            // The caller asks again at once.
+            // Sleep to avoid a busy loop, because the caller retries at once.
             Thread.sleep(Math.min(limit.toMillis(), 1000));
         }
         return missing.isEmpty() && groupsOf(policy).equals(homes);
@@ -186,7 +186,7 @@ final class GroupEngines {
         return others.atOthers(EngineCalls::undeleted).stream().mapToLong(Long::longValue).sum();
     }
 
-    /** On the root's leader, with the other leaders' alarms: one for each subject. */
+    /** Returns the active alarms, one per subject. The root's leader includes those of the other leaders. */
     List<Alarm> alarms() {
         Map<String, Alarm> all = new LinkedHashMap<>();
         alarms.standing().forEach(alarm -> all.put(alarm.subject(), alarm));

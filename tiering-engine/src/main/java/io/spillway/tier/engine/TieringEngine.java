@@ -96,10 +96,7 @@ import io.spillway.tier.target.TargetWatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The tiering engine of a node. Its first pass after a start is its recovery: every intent that is open is driven on
- * from the state in which it is found, or given up.
- */
+/** A node's tiering engine. Its first pass is also crash recovery: it resumes or abandons every open intent. */
 public final class TieringEngine implements AutoCloseable {
     /** Under the ten seconds that service managers usually give. */
     private static final Duration CLOSING = Duration.ofSeconds(4);
@@ -290,26 +287,26 @@ public final class TieringEngine implements AutoCloseable {
         protector.copies().start();
     }
 
-    /** Looks once at all open work, and begins what can be done. */
+    /** Scans all open intents once, and starts those that are ready. */
     void round() throws ObjectStoreException, InterruptedException {
         transitions.run();
     }
 
-    /** Runs a policy once: plans and returns; what it planned is taken up at once. */
+    /** Plans one run of a policy. The planned moves start at once in the background. */
     public RunReport run(RunRequest request) throws ObjectStoreException {
         return run(request, RunCourse.WHOLE);
     }
 
-    /** The same, on a course that may begin in the middle and end early. */
+    /** Plans a run that may resume from a cursor and stop early. */
     public RunReport run(RunRequest request, RunCourse course) throws ObjectStoreException {
         return runs.run(request, course);
     }
 
     /**
-     * Works until no intent is to be driven and every release that is due is done.
+     * Works until no intent can advance and all due releases are done.
      *
-     * @param policy whose releases are done already when they are due at {@code instant}; those of others wait for the clock
-     * @return whether it came to that before the limit
+     * @param policy its releases are judged at {@code instant}; others follow the clock
+     * @return false on a timeout
      */
     public boolean settle(String policy, Instant instant, Duration limit)
             throws ObjectStoreException, InterruptedException {
@@ -332,13 +329,13 @@ public final class TieringEngine implements AutoCloseable {
         engines.releaseEarly(container, prefix);
     }
 
-    /** Asks for an object's bytes to be brought back for good; what was planned is taken up at once. */
+    /** Requests the permanent recall of an object, which starts at once. */
     public RecallRequests.Answer recall(ContainerRef container, ObjectKey key, String requestId)
             throws ObjectStoreException {
         return recall(container, key, requestId, Speed.BULK);
     }
 
-    /** The same, with the speed of the restore that an object of an archive class needs. */
+    /** Requests a recall, using the given restore speed if the object is archived. */
     public RecallRequests.Answer recall(ContainerRef container, ObjectKey key, String requestId, Speed speed)
             throws ObjectStoreException {
         var answer = requests.recall(container, key,
@@ -348,10 +345,10 @@ public final class TieringEngine implements AutoCloseable {
     }
 
     /**
-     * Backs up the whole directory to a target, so that the node can be restored from there.
+     * Backs up all metadata to a target, for disaster recovery.
      *
-     * @param soFar told of the report after each bucket
-     * @return empty if there is no such target, or it cannot be opened now
+     * @param soFar receives the report after each bucket
+     * @return empty if the target does not exist or cannot be opened
      */
     public Optional<BackupReport> backUp(String targetName, Consumer<BackupReport> soFar) {
         String subject = "backups in target " + targetName;
@@ -383,14 +380,13 @@ public final class TieringEngine implements AutoCloseable {
                 ports.targets().find(target).orElseThrow(() -> new IOException("it cannot be opened now")));
     }
 
-    /** Where the intents stand that the rules of a run's policy have brought about. */
+    /** Counts the intents of a run's policy by state. */
     public IntentCounts counts(RunRequest run) throws ObjectStoreException {
         return IntentCounts.of(run, ports.directory().candidates(), ports.directory().transitions());
     }
 
     /**
-     * Plans the next moves out of targets that are to be emptied, and moves the copies that they share with others, as the engine
-     * does by itself. Answers whether there were any.
+     * Runs one evacuation step: plans the next moves, and moves mirrors of pairs. Returns whether there was any work.
      */
     public boolean evacuate() throws ObjectStoreException, InterruptedException {
         boolean _ = ahead.ask();
@@ -414,18 +410,17 @@ public final class TieringEngine implements AutoCloseable {
         return ports.node().turn().isOurs();
     }
 
-    /** How moves give way to clients; it is to be told of their requests. */
+    /** Returns the throttle that gives clients priority over moves. Client requests must be reported to it. */
     public ClientsFirst clients() {
         return clients;
     }
 
-    /** Has the engine look for work at once. */
+    /** Makes the engine check for work immediately. */
     public void wake() {
         engines.signal(GroupEngines.Signal.WAKE);
         wake.release();
     }
 
-    /** Has the remote garbage that is due now collected in the background. */
     void beginToCollect() throws ObjectStoreException {
         collector.begin();
     }
@@ -458,7 +453,7 @@ public final class TieringEngine implements AutoCloseable {
         return left;
     }
 
-    /** Why no move of the policy begins now, and until when; empty if they may. */
+    /** Returns why the policy's moves are blocked, and until when; empty if they are not. */
     public Optional<Spending.Waits> waits(Policy policy) throws ObjectStoreException {
         Instant now = tools.clock().instant();
         Instant opens = policy.window().opens(now);
@@ -467,15 +462,15 @@ public final class TieringEngine implements AutoCloseable {
                 : spending.waits(policy);
     }
 
-    /** The same of a target, which may have a budget of its own. */
+    /** Returns why moves to a target are blocked, for example by its budget. */
     public Optional<Spending.Waits> waits(String target) {
         return ports.targets().rest(target).map(rest -> new Spending.Waits(rest.reason(), Optional.of(rest.until())));
     }
 
     /**
-     * The policy as a run would get it at the pool's present level. Changes nothing.
+     * Returns the policy as adjusted for the pool's current usage, without side effects.
      *
-     * @param notes told the pool's level and a goal that is out of reach, if the policy has a capacity rule
+     * @param notes receives the usage or an unreachable goal, if the policy has a capacity rule
      */
     public Policy pressed(Policy.PolicyVersion version, Instant instant, Consumer<String> notes)
             throws ObjectStoreException {
@@ -502,7 +497,7 @@ public final class TieringEngine implements AutoCloseable {
         return spending;
     }
 
-    /** For alarms about something that the engine itself does not see, such as a policy. */
+    /** Returns the alarm registry, in which other components raise their alarms too. */
     public AlarmBook alarmBook() {
         return alarms;
     }
@@ -511,20 +506,19 @@ public final class TieringEngine implements AutoCloseable {
         return watch;
     }
 
-    /** Looks at every target now; those that were paused are asked again. */
+    /** Checks every target now, including paused ones. */
     public void lookAtTargets() throws ObjectStoreException {
         engines.signal(GroupEngines.Signal.TARGETS_CHANGED);
         breaker.used().forEach(breaker::retry);
         watch.look();
     }
 
-    /** Has every target looked at soon, in the background. */
     public void lookAtTargetsSoon() {
         engines.signal(GroupEngines.Signal.TARGETS_CHANGED);
         watch.ask();
     }
 
-    /** Tries a target again at once, since a person has changed it, such as its keys. */
+    /** Retries a target at once, after an operator has changed its credentials or settings. */
     public void retry(String target) {
         engines.signal(GroupEngines.Signal.TARGETS_CHANGED);
         breaker.used().stream().filter(used -> TargetRecords.members(used).contains(target))
@@ -540,17 +534,15 @@ public final class TieringEngine implements AutoCloseable {
         return ports.directory();
     }
 
-    /** What another site has of the objects here. */
+    /** Returns the status of site replicas. */
     public SiteCopies copies() {
         return ports.copies();
     }
 
-    /** Recalls of many objects. */
     public RecallJobs recallJobs() {
         return jobs;
     }
 
-    /** The restores of bytes in archive classes. */
     public ArchiveRestores restores() {
         return restores;
     }
@@ -578,7 +570,7 @@ public final class TieringEngine implements AutoCloseable {
         return readability;
     }
 
-    /** Withdraws the claims on a target until its packs are listed again, which begins within seconds. */
+    /** Marks a target's packs as unconfirmed until they are listed again, which begins within seconds. */
     public void doubtPacks(String target) throws ObjectStoreException {
         backupCheck.doubtPacks(target);
     }
@@ -595,19 +587,18 @@ public final class TieringEngine implements AutoCloseable {
         return protector;
     }
 
-    /** Audits the targets; what is asked of it is done in the background. */
     public Auditor auditor() {
         return auditor;
     }
 
-    /** What an operator should look at, oldest first. */
+    /** Returns the active alarms, oldest first. */
     public List<Alarm> alarms() {
         return engines.alarms();
     }
 
     /**
-     * Ends the background work and waits a little for moves that are running. What is still under way then goes on
-     * after the next start, as after a crash.
+     * Stops the background work and waits briefly for running moves. Unfinished moves resume after the next start, as
+     * after a crash.
      */
     @Override
     public synchronized void close() {
@@ -664,7 +655,7 @@ public final class TieringEngine implements AutoCloseable {
         };
     }
 
-    /** When this node's turn begins, others may have worked before: how audits and targets stand is looked at anew. */
+    /** Reloads the state of audits and targets in a new epoch, since another leader may have changed it. */
     private void begin() {
         Optional<Epoch> now = Optional.of(ports.node().turn().epoch());
         if (!epoch.getAndSet(now).equals(now)) {
@@ -673,7 +664,7 @@ public final class TieringEngine implements AutoCloseable {
         }
     }
 
-    /** Until the interval is over, or something was planned. */
+    /** Waits until the interval ends or new work is planned. */
     private void restUntilWoken() throws InterruptedException {
         if (wake.tryAcquire(settings.interval().toMillis(), TimeUnit.MILLISECONDS)) {
             wake.drainPermits();

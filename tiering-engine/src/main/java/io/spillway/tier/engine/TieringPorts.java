@@ -29,19 +29,19 @@ import io.spillway.tier.schedule.Leadership;
 import io.spillway.tier.target.Targets;
 
 /**
- * What the engine stands on.
+ * The engine's dependencies.
  *
- * @param copies at another site, which rules may require
- * @param led the same directory, whose lists contain only the buckets that this node works on
+ * @param copies the site replicas, which rules may require
+ * @param led a view of the directory that lists only the buckets that this node leads
  */
 public record TieringPorts(Directory directory, Store store, Targets targets, PolicyVersions policies,
         SiteCopies copies, Node node, Directory led) {
 
     /**
-     * The directory's rows.
+     * Access to the metadata.
      *
-     * @param texts in which the engine keeps how far it is, for whichever node works next
-     * @param time of the directory, which never goes back, even if the clock does: what becomes due is due by it
+     * @param texts stores the engine's progress for the next leader
+     * @param time the directory's monotonic time, which decides when work is due
      */
     public record Directory(Transitions transitions, Candidates candidates, Metachunks metachunks, Garbage garbage,
             Expiry expiry, RemoteObjects objects,
@@ -57,10 +57,9 @@ public record TieringPorts(Directory directory, Store store, Targets targets, Po
             LargeObjects largeObjects, Supplier<Set<String>> destroyedKeys) {}
 
     /**
-     * Who works here.
+     * This node's identity and leadership.
      *
-     * @param turn when it does
-     * @param scratch a directory of the engine's own, for copies of container files
+     * @param scratch a private directory for snapshots of container files
      */
     public record Node(ClusterId cluster, Leadership turn, Path scratch) {}
 }

@@ -8,9 +8,9 @@ import java.util.random.RandomGenerator;
 import io.spillway.tier.fault.Failpoints;
 
 /**
- * Injected so that tests own them.
+ * The dependencies that tests replace.
  *
- * @param movers starts each batch of moves at once
+ * @param movers starts each batch of moves without queueing
  */
 public record TieringTools(Clock clock, RandomGenerator random, Failpoints failpoints, Executor movers) {
     /** Moves use platform threads, because file reads would block the carriers that serve clients. */

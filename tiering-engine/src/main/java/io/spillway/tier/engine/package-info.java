@@ -1,7 +1,9 @@
 /**
- * The engine at work: takes up open intents from the journal (which is all its recovery, too), keeps the number of
- * moves bounded, releases what is due, collects remote garbage, and answers the administration. Assembly and scheduling
- * only; how each step is done is in the packages beside this one.
+ * Assembles and schedules the tiering engine; the sibling packages implement its steps.
+ *
+ * <p>{@code TieringEngine} wires the background tasks and serves the admin API. {@code TransitionScheduler} picks up
+ * open intents, also after a crash, and bounds concurrency. {@code MovePipeline} reads, uploads, verifies and commits
+ * each move.
  */
 @NullMarked
 package io.spillway.tier.engine;

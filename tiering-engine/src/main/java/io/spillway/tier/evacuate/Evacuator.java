@@ -34,13 +34,13 @@ import io.spillway.tier.target.Targets;
 import io.spillway.tier.target.Targets.Evacuation;
 
 /**
- * Plans the moves out of targets that are to be emptied, many at a time but not all. The directory says what is left, so
- * that nothing else has to be kept over a restart.
+ * Plans the moves out of evacuating targets, in batches. It stores no progress, because the directory shows what
+ * remains.
  */
 public final class Evacuator {
-    /** Intents take room in the bucket's file. */
+    /** Batches are bounded because intents take space in the bucket's file. */
     static final int MOST = 1 << 18;
-    /** After walks that found nothing to plan. A move that is under way may be given up, and must then be planned again. */
+    /** Scans repeat even after finding nothing, because a running move may be abandoned and need planning again. */
     private static final Backoff RESTS = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
     private final Directory directory;
@@ -48,10 +48,10 @@ public final class Evacuator {
     private final LocalChunks chunks;
     private final Targets targets;
     private final TargetCircuitBreaker breaker;
-    /** As many as there are targets to be emptied. */
+    /** One scan for each evacuating target. */
     private final Map<String, Walk> walks = new HashMap<>();
 
-    /** The rows that tell what is where. */
+    /** The metadata that evacuation reads. */
     public record Directory(Candidates candidates, RemoteObjects objects, Transitions transitions,
             InstantSource time) {}
 
@@ -64,16 +64,16 @@ public final class Evacuator {
         this.breaker = breaker;
     }
 
-    /** How far a look at all buckets has come. */
+    /** The progress of one scan over all buckets. */
     private static final class Walk {
         private final String to;
-        /** The same for all, so that they share packs. */
+        /** All moves of a scan have one cause, so that they can share packs. */
         private final Cause cause;
         private final HeldVersions versions;
         private final Instant begins;
         /** Counts the walks in a row that have found nothing, with this one. */
         private final int idle;
-        /** The first of each page that was planned last. */
+        /** The first intent of each page in the last batch. */
         private final List<Intent> marks = new ArrayList<>();
         private long planned;
 
@@ -86,7 +86,7 @@ public final class Evacuator {
         }
     }
 
-    /** Plans the next moves out of each target that is to be emptied. Answers whether there were any. */
+    /** Plans the next batch for each evacuating target, and returns whether it planned any move. */
     public synchronized boolean plan() throws ObjectStoreException {
         boolean any = false;
         for (String name : targets.names()) {
@@ -94,7 +94,7 @@ public final class Evacuator {
             if (evacuation.isEmpty()) {
                 walks.remove(name);
             } else if (!evacuation.get().paused()) {
-                // Without a question to the target, which may hang: the engine waits for this.
+                // Do not call the target here: it may hang, and block the engine.
                 Optional<Target> to = targets.find(evacuation.get().to())
                         .filter(target -> !breaker.pauses(target.name()));
                 any |= to.isPresent() && plan(name, to.get());
@@ -103,7 +103,7 @@ public final class Evacuator {
         return any;
     }
 
-    /** Targets out of which nothing moves now, though it is planned. */
+    /** Returns the targets whose evacuation is paused. */
     public Set<String> paused() {
         return targets.names().stream()
                 .filter(name -> targets.evacuation(name).filter(Evacuation::paused).isPresent())
@@ -113,7 +113,7 @@ public final class Evacuator {
     private boolean plan(String from, Target to) throws ObjectStoreException {
         Instant now = directory.time().instant();
         Walk known = walks.get(from);
-        // Somebody may have named another target since.
+        // The operator may have changed the destination.
         Walk walk = known != null && known.to.equals(to.name()) ? known : walk(from, to, now, 1);
         walks.put(from, walk);
         if (walk.begins.isAfter(now) || waits(walk)) {
@@ -144,7 +144,7 @@ public final class Evacuator {
                 new HeldVersions(directory.candidates(), directory.objects(), from), begins, idle);
     }
 
-    /** Whether nothing of what was planned last has begun: then a target is away, and more would only wait too. */
+    /** Returns whether the last batch has not started, which means that a target is unavailable. */
     private boolean waits(Walk walk) throws ObjectStoreException {
         for (Intent mark : walk.marks) {
             try {
@@ -188,7 +188,10 @@ public final class Evacuator {
         walk.planned += planned.size();
     }
 
-    /** What is still here as well goes from here, if its local bytes are in order; otherwise it goes after its release. */
+    /**
+     * Replans a committed move from its local bytes, if they are intact. Otherwise the version is evacuated after its
+     * release.
+     */
     private Optional<Intent> fromHere(ContainerEntry container, Generation version, Target to, Cause cause)
             throws ObjectStoreException {
         Optional<Intent> open = directory.transitions().latest(container.ref(), version);

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Goes through the buckets of which a target holds something, and through all versions in them: first the current ones, and
- * then those before them. What cannot be read is passed over.
+ * Iterates over all versions, current ones first, of the buckets that have data in a target. It skips unreadable
+ * buckets.
  */
 final class HeldVersions {
 
@@ -35,10 +35,10 @@ final class HeldVersions {
         this.target = target;
     }
 
-    /** Some versions of one bucket, in the target or not. */
+    /** Holds a page of one bucket's versions, whether or not they are in the target. */
     record Page(ContainerEntry container, List<Candidate> versions) {}
 
-    /** The next ones; empty at the end. */
+    /** Returns the next page; empty at the end. */
     Optional<Page> next() throws ObjectStoreException {
         if (buckets == null) {
             buckets = KeptVersions.liveBuckets(candidates).iterator();
@@ -63,7 +63,7 @@ final class HeldVersions {
         return Optional.empty();
     }
 
-    /** Leaves the rest of the bucket that it is in, since something of it cannot be read or planned now. */
+    /** Skips the rest of the current bucket after an error. */
     void passOver(ObjectStoreException why) {
         LOG.warn("bucket {} is skipped while target {} is emptied: {}", bucket.orElseThrow().name(), target,
                 why.getMessage());

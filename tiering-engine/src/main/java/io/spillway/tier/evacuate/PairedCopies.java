@@ -42,16 +42,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Empties targets of the copies that they keep together with another target. Nothing is kept of how far that is: the directory
- * says which remote objects still have a copy there.
+ * Moves mirrors out of an evacuating member of a pair. It stores no progress, because the directory shows which mirrors
+ * remain.
  */
 public final class PairedCopies {
     private static final int PAGE = 500;
-    /** As many as other moves begin with. */
+    /** This matches the initial concurrency of other moves. */
     private static final int AT_ONCE = 4;
-    /** After a look at everything that moved nothing. */
+    /** The pause after a scan that moved nothing. */
     private static final Duration REST = Duration.ofMinutes(5);
-    /** When all notes are due. */
+    /** A time at which all garbage notes are due. */
     private static final Instant EVER = Instant.ofEpochMilli(Long.MAX_VALUE);
     private static final Logger LOG = LoggerFactory.getLogger(PairedCopies.class);
 
@@ -60,7 +60,7 @@ public final class PairedCopies {
     private final Targets targets;
     private final MovePipeline pipeline;
     private final BackupMaker backups;
-    /** What was to be emptied when nothing moved, and until when the next look is not worth it. */
+    /** The evacuations in effect during the last idle scan. */
     private Map<String, Evacuation> looked = Map.of();
     private Instant rests = Instant.MIN;
 
@@ -73,7 +73,7 @@ public final class PairedCopies {
         this.backups = backups;
     }
 
-    /** Moves them unless there was nothing to do a moment ago. */
+    /** Moves mirrors, unless a recent scan found nothing to do. */
     public void lookAgain() throws ObjectStoreException, InterruptedException {
         Map<String, Evacuation> wanted = new HashMap<>();
         targets.names().forEach(name -> targets.evacuation(name).filter(evacuation -> !evacuation.paused())
@@ -85,7 +85,7 @@ public final class PairedCopies {
         }
     }
 
-    /** Moves the copies that can move now; blocks while bytes move. Answers whether there were any. */
+    /** Moves all mirrors that can move now, blocking until done. Returns whether any moved. */
     public synchronized boolean move() throws ObjectStoreException, InterruptedException {
         boolean any = false;
         for (String name : targets.names()) {
@@ -130,7 +130,7 @@ public final class PairedCopies {
             page = directory.objects().page(container.ref(), page.getLast().id(), RemoteObjects.PAGE);
         }
         if (any) {
-            // Whoever loses the other target is to find everything here.
+            // The destination needs a backup, in case the pair's other member is lost.
             backUp(evacuation.to(), target -> backups.backUp(container.ref(), target));
         }
         return any;
@@ -165,7 +165,7 @@ public final class PairedCopies {
                 try {
                     any |= move.get();
                 } catch (ExecutionException e) {
-                    LOG.warn("a copy in target {} moves later: {}", leaves, String.valueOf(e.getCause()));
+                    LOG.warn("could not move a mirror out of target {}; will retry: {}", leaves, String.valueOf(e.getCause()));
                 } catch (InterruptedException e) {
                     threads.shutdownNow();
                     throw e;
@@ -175,7 +175,9 @@ public final class PairedCopies {
         return any;
     }
 
-    /** Empty if one of the targets is not there now, or the other copy is in the very target that this one is to go to. */
+    /**
+     * Returns a mirror's route; empty if a target is unavailable, or the destination already holds the other mirror.
+     */
     private Optional<PairRoute> way(String pair, String leaves, String gains) {
         String stays = TargetRecords.members(pair).stream().filter(member -> !member.equals(leaves)).findFirst()
                 .orElseThrow();
@@ -188,7 +190,7 @@ public final class PairedCopies {
                         .map(leaving -> new PairRoute(from.get(), leaving, gaining.get(), to.get()));
     }
 
-    /** Keys under which something of the bucket that is garbage stands in a target, or may come to. */
+    /** Returns the keys in a target that the bucket's garbage occupies or may occupy. */
     private Set<CloudKey> used(ContainerRef container, String name) throws ObjectStoreException {
         Set<CloudKey> used = new HashSet<>();
         Optional<Target> target = targets.find(name);
@@ -201,7 +203,7 @@ public final class PairedCopies {
                     case GarbageNote.RemoteAttempt attempt -> target.get().keyHere(attempt.target(),
                             attempt.fingerprint(), attempt.remoteKey()).ifPresent(used::add);
                     case GarbageNote.DeadBytes _,GarbageNote.LocalChunks _,GarbageNote.ExpiredVersions _ -> {
-                        // Needed still, or here.
+                        // These notes refer to live packs or local data.
                     }
                 }
             }
@@ -214,7 +216,7 @@ public final class PairedCopies {
         Backup up(Target target) throws ObjectStoreException, CloudException, IOException;
     }
 
-    /** Without it nothing is lost: the former copies stay until there is one. */
+    /** Tries a backup. A failure loses nothing, because the old mirrors stay until one succeeds. */
     private void backUp(String name, Backing backing) {
         Optional<Target> target = targets.find(name);
         try {
@@ -222,7 +224,7 @@ public final class PairedCopies {
                 Backup _ = backing.up(target.get());
             }
         } catch (CloudException | IOException | ObjectStoreException e) {
-            LOG.warn("a backup to target {} is made later: {}", name, e.getMessage());
+            LOG.warn("backup to target {} failed; will retry: {}", name, e.getMessage());
         }
     }
 }

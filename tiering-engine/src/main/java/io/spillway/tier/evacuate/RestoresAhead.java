@@ -25,15 +25,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has archived packs restored long before their objects are planned to move. Moves are planned some hundred thousand at a time,
- * and a restore takes hours: an archive of many small objects would otherwise be emptied in months.
+ * Restores archived packs well before their moves are planned. Moves are planned in batches and a restore takes hours,
+ * so evacuating many small objects would otherwise take months.
  */
 public final class RestoresAhead {
     /** Restored copies stay for a week. To move so much in that time takes 15 MiB/s. */
     private static final long MOST_BYTES = 8L << 40;
-    /** After so many a version is remembered, which tells how far the moves have come. */
+    /** One version per this many bytes is remembered, to track the progress of the moves. */
     private static final long MARKED = 1L << 30;
-    /** Who else wants a restore, or waits for one, gets a turn after this. */
+    /** After this time, other restore work gets to run. */
     private static final Duration TURN = Duration.ofSeconds(10);
     private static final Logger LOG = LoggerFactory.getLogger(RestoresAhead.class);
 
@@ -41,18 +41,18 @@ public final class RestoresAhead {
     private final Metachunks metachunks;
     private final Targets targets;
     private final ArchiveRestores restores;
-    /** As many as there are archives to be emptied. */
+    /** One scan for each evacuating archive target. */
     private final Map<String, Walk> walks = new HashMap<>();
 
     /** A walk that is ahead of the planned moves, in the same order. */
     private static final class Walk {
         private final HeldVersions versions;
-        /** Those that it is at, which are in the target alone. */
+        /** The current page's versions that are stored only in the target. */
         private final Deque<Generation> next = new ArrayDeque<>();
         private Optional<ContainerRef> container = Optional.empty();
         private String pack = "";
         private boolean over;
-        /** Those that were asked for and have not moved yet. */
+        /** The batches that were requested and have not moved yet. */
         private final Deque<Asked> asked = new ArrayDeque<>();
         private long bytes;
         private long unmarked;
@@ -75,7 +75,7 @@ public final class RestoresAhead {
         }
     }
 
-    /** Versions that lie side by side; the last of them tells whether they have moved. */
+    /** A batch of consecutive versions. It counts as moved once its last version has. */
     private record Asked(ContainerRef container, Generation last, long bytes, Instant at) {}
 
     public RestoresAhead(Directory directory, Metachunks metachunks, Targets targets, ArchiveRestores restores) {
@@ -86,9 +86,9 @@ public final class RestoresAhead {
     }
 
     /**
-     * Asks for the next restores in each archive that is to be emptied. After a start it begins anew, and asks for none twice.
+     * Requests the next restores for each evacuating archive. A restart rescans, but requests none twice.
      *
-     * @return whether there are more to ask for at once
+     * @return whether more can be requested at once
      */
     public synchronized boolean ask() throws ObjectStoreException {
         long end = System.nanoTime() + TURN.toNanos();
@@ -110,14 +110,14 @@ public final class RestoresAhead {
             try {
                 restore(walk, walk.next.getFirst());
             } catch (ObjectStoreException e) {
-                LOG.info("target {} restores no more now: {}", name, e.getMessage());
+                LOG.info("target {} accepts no more restores for now: {}", name, e.getMessage());
                 return;
             }
             walk.next.removeFirst();
         }
     }
 
-    /** Whether enough of what was asked for has moved, or its restored copies have gone again. */
+    /** Returns whether enough restored bytes have moved or expired to request more. */
     private boolean hasRoom(String name, Walk walk) {
         while (walk.bytes >= MOST_BYTES) {
             Asked first = walk.asked.getFirst();
@@ -156,7 +156,10 @@ public final class RestoresAhead {
         }
     }
 
-    /** Where its first bytes are; all of a version is in one remote object. One that cannot be looked at is passed over. */
+    /**
+     * Returns the location of a version's first bytes, whose remote object holds all of it; empty if its metadata is
+     * unreadable.
+     */
     private Optional<RemoteCopy> copy(ContainerRef container, Generation version) {
         try {
             return metachunks.of(container, version).flatMap(all -> all.stream().findFirst())
@@ -164,7 +167,7 @@ public final class RestoresAhead {
                             ? Optional.of(copy)
                             : Optional.empty());
         } catch (ObjectStoreException e) {
-            LOG.info("no restore is asked for {} now: {}", version.key(), e.getMessage());
+            LOG.info("could not request a restore of {}: {}", version.key(), e.getMessage());
             return Optional.empty();
         }
     }

@@ -1,4 +1,4 @@
-/** Emptying a target into another one: what is planned when. The moves themselves are those of all others. */
+/** Plans the evacuation of one target into another. The ordinary move pipeline carries out the moves. */
 @NullMarked
 package io.spillway.tier.evacuate;
 

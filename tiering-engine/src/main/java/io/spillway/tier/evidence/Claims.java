@@ -40,7 +40,7 @@ import io.spillway.tier.target.TargetCircuitBreaker;
  * withdraws the point. A fault of single versions does not: they are counted and named.
  */
 public final class Claims {
-    /** One check may be missed. */
+    /** This tolerates one missed backup check. */
     private static final Duration MAX_AGE = BackupCheck.EVERY.multipliedBy(2);
     private static final int MAX_NAMED = 20;
     /** Beyond this many buckets, the caches start over. */
@@ -94,7 +94,9 @@ public final class Claims {
         }
     }
 
-    /** It asks no target, except to read a tiered manifest once. */
+    /**
+     * Returns what a restore of the bucket would recover. It calls no target, except to read a tiered manifest once.
+     */
     public Claim of(ContainerEntry bucket) throws ObjectStoreException {
         if (surveys.size() > MAX_CACHED) {
             surveys.clear();

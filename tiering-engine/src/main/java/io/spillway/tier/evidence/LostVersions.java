@@ -34,10 +34,12 @@ public record LostVersions(Readability readability) {
     */
     public record Lost(ContainerName bucket, Generation version, boolean history, Loss loss, Optional<String> remedy) {}
 
-    /** A deleted bucket may have the name of another one. */
+    /**
+     * A position in the listing. It includes the reference, because a deleted bucket may share its name with another.
+     */
     public record Cursor(ContainerName name, ContainerRef bucket, KeptVersions at) {}
 
-    /** It may be empty and not the last. */
+    /** One page of lost versions. An empty page need not be the last. */
     public record Page(List<Lost> versions, Optional<Cursor> next) {}
 
     public Page page(Optional<Cursor> from) throws ObjectStoreException {

@@ -30,7 +30,9 @@ public record PackEvidence(RemoteObjects objects, Targets targets, TargetWatch w
     /** Enough to hide the round trips of a page of large objects. */
     private static final int PARALLEL_PROBES = 16;
 
-    /** Judges packs by what is known now, without a request. The function is for one thread. */
+    /**
+     * Returns a function that finds a pack's known loss without calling its target. The function is not thread-safe.
+     */
     Function<Held, Optional<Loss>> known() {
         Map<String, Set<CloudKey>> failedReads = watch.failedReads();
         Map<String, List<Target>> opened = new HashMap<>();
@@ -107,7 +109,7 @@ public record PackEvidence(RemoteObjects objects, Targets targets, TargetWatch w
         }
     }
 
-    /** The readable targets of a place, which is one target or a pair. */
+    /** Returns the readable members of a target or pair. */
     List<Target> members(String place) {
         return TargetRecords.members(place).stream()
                 .flatMap(name -> targets.find(name).or(() -> targets.findReadOnly(name)).stream()).toList();

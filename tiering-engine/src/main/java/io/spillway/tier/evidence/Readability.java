@@ -36,10 +36,9 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.alarm.AlarmBook;
 
 /**
- * Answers whether versions can be read. A version needs its encryption key, and either its chunks or its pack. A large
- * object also needs its {@link Segments}, and a restore needs the backups that {@link Claims} takes into account.
+ * Determines whether versions can be read. A version needs its encryption key, and either its chunks or its pack. A
+ * large object also needs its {@link Segments}, and a restore needs the backups that {@link Claims} checks.
  *
- * @param reader of stored bytes
  * @param destroyedKeys the IDs of the keys of shredded accounts
  */
 public record Readability(Candidates candidates, History history, ProtectionQueue queue, LocalChunks chunks,
@@ -50,7 +49,7 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
     private static final RequestContext CONTEXT = new RequestContext(
             new RequestContext.Principal.SystemPrincipal("audit"), "readability", Instant.MAX);
 
-    /** The versions that cannot be read, by what is known. It makes no request to a target. */
+    /** Returns the versions known to be unreadable, without calling a target. */
     public Map<VersionId, Loss> losses(ContainerEntry bucket, List<Candidate> versions) throws ObjectStoreException {
         Map<VersionId, Loss> faults = localFaults(bucket.ref(), versions);
         Function<Held, Optional<Loss>> known = packs.known();
@@ -151,7 +150,7 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
 
     /** Adds fresh evidence from the targets, for a caller that is about to rely on versions. For one thread. */
     public static final class Probe {
-        /** Neighbouring keys share packs, so old answers are of little use. */
+        /** The cache can be small, because only neighbouring keys share packs. */
         private static final int MAX_ANSWERS = 10_000;
 
         private final Readability known;
@@ -163,8 +162,8 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
         }
 
         /**
-         * Samples the chunks that are an only copy, asks once for each pack that is, and reads the versions whose pack
-         * is damaged in part.
+         * Returns the unreadable versions. It samples local-only versions, checks each pack of remote-only versions
+         * once, and reads the versions in partly damaged packs.
          */
         public Map<VersionId, Loss> losses(ContainerEntry bucket, List<Candidate> versions)
                 throws ObjectStoreException {

@@ -23,7 +23,7 @@ final class SegmentBuckets {
     /** Tiered manifests take a request each. The next call continues. */
     private static final Duration TIME_SLICE = Duration.ofSeconds(2);
 
-    /** Clients choose the names in a manifest. */
+    /** The number is bounded, because clients choose the containers in a manifest. */
     private static final int MAX_CONTAINERS = 1000;
 
     private final Segments segments;
@@ -41,7 +41,11 @@ final class SegmentBuckets {
         this.bucket = bucket;
     }
 
-    /** @param incomplete why there may be more */
+    /**
+     * The segment buckets, each with one manifest that uses it.
+     *
+     * @param incomplete why the list may be incomplete
+     */
     record Found(Map<ContainerEntry, Generation> examples, Optional<String> incomplete) {}
 
     /** @param now the position of the bucket's last change */

@@ -26,12 +26,12 @@ import io.spillway.policy.predicate.Predicate;
 
 /** Finds the objects that hold the content of Swift large objects. Clients usually keep them in another bucket. */
 public record Segments(Candidates candidates, LargeObjects manifests) {
-    /** The gateway joins no deeper. */
+    /** The gateway's limit on nested manifests. */
     public static final int MAX_DEPTH = 10;
-    /** The gateway serves no dynamic large object with more. */
+    /** The gateway's limit on the segments of a dynamic large object. */
     public static final int MAX_DYNAMIC = 10_000;
 
-    /** The segments that a version names itself; none unless it is a manifest. */
+    /** Returns the segments that a version lists directly; none unless it is a manifest. */
     public List<Segment> named(ContainerEntry bucket, Generation version) throws ObjectStoreException {
         Optional<ObjectStat> stat = candidates.stat(bucket, version).filter(Segments::isManifest);
         return stat.isEmpty()
@@ -43,7 +43,7 @@ public record Segments(Candidates candidates, LargeObjects manifests) {
         return stat.attributes().system(ObjectFilters.MANIFEST).isPresent();
     }
 
-    /** Empty if the container does not exist. */
+    /** Returns the bucket behind a Swift container, or empty if it does not exist. */
     public Optional<ContainerEntry> bucketOf(AccountName owner, String container) throws ObjectStoreException {
         Optional<ContainerRef> bucket = manifests.bucket(owner, container);
         return bucket.isEmpty() ? Optional.empty() : candidates.container(bucket.get());

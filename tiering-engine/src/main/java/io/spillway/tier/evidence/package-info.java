@@ -1,6 +1,6 @@
 /**
- * The one answer to "can this version be read, and from where?", and the one walk over all that is kept. Every feature
- * that calls data safe or lost asks here. Nothing here changes metadata or a target.
+ * Determines whether and from where a version can be read, and iterates over all retained versions. Every feature that
+ * reports data as safe or lost uses this package. It changes neither metadata nor targets.
  */
 @NullMarked
 package io.spillway.tier.evidence;

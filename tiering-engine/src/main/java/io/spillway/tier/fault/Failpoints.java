@@ -1,11 +1,10 @@
 package io.spillway.tier.fault;
 
-/** Called before and after every step that leaves something behind. */
+/** A fault-injection hook, called before and after every durable step. */
 @FunctionalInterface
 public interface Failpoints {
     Failpoints NONE = (_, _) -> {};
 
-    /** On which side of the step the engine stands. */
     enum Side {
         BEFORE, AFTER
     }

@@ -1,8 +1,8 @@
 package io.spillway.tier.fault;
 
-/** Every step of the engine that changes something durable, here or in a target, or that proves something. */
+/** The engine's steps that change durable state, locally or in a target, or that verify it. */
 public enum Step {
-    /** An intent is written, or another storage policy of versions. */
+    /** An intent, or a new storage policy for versions, is recorded. */
     PLAN,
     /** An attempt is written, before its first remote byte. */
     ATTEMPT,
@@ -10,39 +10,39 @@ public enum Step {
     PUT,
     /** The id of a resumable upload is written, before its first part. */
     UPLOAD_ID,
-    /** The target's answer is written. */
+    /** The upload's result is recorded. */
     UPLOADED,
-    /** The target is asked for its evidence. */
+    /** The upload is verified against the target's checksum. */
     PROOF,
-    /** The evidence is written. */
+    /** The verification result is recorded. */
     VERIFIED,
-    /** The pointers are switched to both places. */
+    /** The metadata is switched to point to both the local and the remote bytes. */
     COMMIT,
     /** An intent is given up. */
     ABANDON,
-    /** The container's file is copied. */
+    /** A snapshot of the container's file is taken. */
     BACKUP_COPY,
-    /** The copy is sent. */
+    /** The container's snapshot is uploaded. */
     BACKUP_PUT,
     /** The backup is recorded. */
     BACKUP_RECORD,
     /** Former backups are removed. */
     BACKUP_PRUNE,
-    /** The namespace's file is copied. */
+    /** A snapshot of the namespace's file is taken. */
     NAMESPACE_COPY,
-    /** That copy is sent. */
+    /** The namespace's snapshot is uploaded. */
     NAMESPACE_PUT,
-    /** Former copies of the namespace's file are removed. */
+    /** Older backups of the namespace are deleted. */
     NAMESPACE_PRUNE,
-    /** The target is asked again for exactly the committed object. */
+    /** The committed object is verified again before its release. */
     SECOND_PROOF,
     /** The pointers are switched to the target alone. */
     RELEASE,
-    /** The pointers are switched back to the local bytes, because the second proof failed or a recall came. */
+    /** The pointers are switched back to the local bytes, after a failed second verification or for a recall. */
     REVOKE,
     /** The local write of a recall is begun. */
     RECALL_WRITE,
-    /** The recall's intent names its write. */
+    /** The ID of the local write is recorded in the recall's intent. */
     FETCH,
     /** A metachunk is stored on local volumes. */
     STORE,
@@ -52,7 +52,7 @@ public enum Step {
     RECALL,
     /** Bytes are removed from a target. */
     REMOVE,
-    /** A garbage note is put off with what was learnt. */
+    /** A garbage note is rescheduled with the result of the attempt. */
     DEFER,
     /** A garbage note is settled. */
     SETTLE

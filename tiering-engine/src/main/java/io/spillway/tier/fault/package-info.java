@@ -1,6 +1,6 @@
 /**
- * Named places in the engine at which a test may end the process or make a step fail. Outside tests nothing happens
- * there. No other seam for tests stands in the engine.
+ * Defines the fault injection points at which a test may kill the process or fail a step. They do nothing outside
+ * tests, and are the engine's only test hooks.
  */
 @NullMarked
 package io.spillway.tier.fault;

@@ -6,9 +6,9 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.TransitionState.Epoch;
 
-/** The epochs that order the attempts and backups of a bucket's successive owners. */
+/** The epochs that order the upload attempts and backups of a bucket's successive leaders. */
 public interface BucketEpochs {
-    /** With a term that nobody had before the root's current leader. */
+    /** Returns the epoch of the root's current leader, whose term no earlier leader had. */
     Epoch epoch();
 
     /**

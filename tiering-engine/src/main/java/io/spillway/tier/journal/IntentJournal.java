@@ -44,15 +44,15 @@ import io.spillway.tier.pace.ClientsFirst;
 import io.spillway.tier.target.Target;
 
 /**
- * Plans and advances intents, each step between its failpoints.
+ * Plans and advances intents, with failpoints around each step.
  *
- * <p>Commands about many objects hold up clients' writes in the directory's log. So one is made at a time, and while
- * clients use the store, a pack is committed and released in parts, and the log rests after each.
+ * <p>Bulk commands delay clients' writes in the directory's log, so they run one at a time. While clients are active,
+ * they are split into parts with a pause after each.
  */
 public final class IntentJournal {
-    /** The directory has already tried for its own patience; once more after reading is enough. */
+    /** The directory already retries until its timeout, so one more try after rereading is enough. */
     private static final int TRIES = 2;
-    /** Objects in one command beside clients: some milliseconds. */
+    /** A command of this many objects delays clients by a few milliseconds. */
     private static final int TOGETHER = 64;
 
     private final Transitions transitions;
@@ -61,9 +61,9 @@ public final class IntentJournal {
     private final InstantSource clock;
     private final ClientsFirst clients;
     private final PlanNotices notices;
-    /** As many as there are containers in which something was planned since the start. */
+    /** The number of planning calls per container since startup. */
     private final Map<ContainerRef, Long> plans = new ConcurrentHashMap<>();
-    /** For commands about many objects: a client's write waits behind one of them at most. */
+    /** Serialises bulk commands, so that a client's write waits behind at most one. */
     private final Lock turn = new ReentrantLock(/* fair= */ true);
 
     public IntentJournal(Transitions transitions, Failpoints failpoints, RandomGenerator random, InstantSource clock,
@@ -87,7 +87,7 @@ public final class IntentJournal {
         return plan(container, List.of(generation), cause, movement).stream().findFirst();
     }
 
-    /** Plans an intent for which a client waits, so without taking turns with the engine's steps or resting after it. False if it was refused. */
+    /** Plans an intent for a waiting client, without the bulk lock or a pause. Returns false if it was refused. */
     public boolean planAtOnce(ContainerRef container, Generation generation, Cause cause, Movement movement)
             throws ObjectStoreException {
         List<Intent> planned = planSome(container, List.of(generation), cause, movement, _ -> Optional.empty());
@@ -95,7 +95,7 @@ public final class IntentJournal {
         return !planned.isEmpty();
     }
 
-    /** Plans the same for several versions, and answers the intents of those for which there was something to plan. */
+    /** Plans one movement for several versions, and returns the intents that were created. */
     public List<Intent> plan(ContainerRef container, List<Generation> versions, Cause cause, Movement movement)
             throws ObjectStoreException {
         return plan(container, versions, cause, movement, _ -> Optional.empty());
@@ -112,14 +112,13 @@ public final class IntentJournal {
         return planned;
     }
 
-    /** The version's open intent. */
     public Optional<Intent> open(ContainerRef container, Generation version) throws ObjectStoreException {
         return transitions.latest(container, version).filter(intent -> intent.state() instanceof TransitionState.Open);
     }
 
     private List<Intent> planSome(ContainerRef container, List<Generation> versions, Cause cause, Movement movement,
             Function<Generation, Optional<Instant>> fileTime) throws ObjectStoreException {
-        // Ascending, so that neighbours are met as neighbours.
+        // Ascending IDs keep neighbouring keys together in scans.
         List<String> ids = Stream.generate(() -> HexId.inOrderOfTime(clock.instant().toEpochMilli(), random))
                 .limit(versions.size()).sorted().toList();
         Map<IntentId, Generation> wanted = new LinkedHashMap<>();
@@ -145,12 +144,12 @@ public final class IntentJournal {
         plans.merge(container, 1L, Long::sum);
     }
 
-    /** How often something was planned in a container since the start. It has changed when a plan is answered. */
+    /** Returns the container's count of planning calls since startup. It increases before each call returns. */
     public long plans(ContainerRef container) {
         return plans.getOrDefault(container, 0L);
     }
 
-    /** As {@link Transitions#expect}. */
+    /** Records a garbage note for an upload that is about to start; see {@link Transitions#expect}. */
     public long expect(ContainerRef container, Target target, Attempt attempt, Instant due)
             throws ObjectStoreException {
         failpoints.before(Step.ATTEMPT);
@@ -160,8 +159,8 @@ public final class IntentJournal {
     }
 
     /**
-     * As {@link Transitions#commit}. After a lost answer the next look at the intents tells what came of it; what was not
-     * committed then travels again.
+     * Commits a pack's moves; see {@link Transitions#commit}. After a lost response, the next scan uploads the
+     * uncommitted objects again.
      */
     public Set<IntentId> commit(SharedPack pack) throws ObjectStoreException {
         Set<IntentId> committed = new HashSet<>();
@@ -170,10 +169,13 @@ public final class IntentJournal {
         return committed;
     }
 
-    /** As {@link Transitions#commitRecalls}. After a lost answer, the next scan finds what is still planned. */
+    /**
+     * Commits recalls through {@link Transitions#commitRecalls}. If the response is lost, the next scan finds the
+     * intents that are still planned.
+     */
     public Set<IntentId> commitRecalls(List<Transitions.LocalCopy> copies) throws ObjectStoreException {
         Set<IntentId> recalled = new HashSet<>();
-        // Somebody waits for a recall, so it takes no turns with moves, and does not rest for clients.
+        // A user is waiting for the recall, so it takes no bulk lock and does not pause.
         int size = clients.areThere() ? TOGETHER : SharedPack.MOST;
         for (var part : copies.stream().gather(Gatherers.windowFixed(size)).toList()) {
             failpoints.before(Step.RECALL);
@@ -183,7 +185,7 @@ public final class IntentJournal {
         return recalled;
     }
 
-    /** As {@link Transitions#repack}. */
+    /** Points versions at their rewritten pack; see {@link Transitions#repack}. */
     public long repack(Rewritten pack) throws ObjectStoreException {
         failpoints.before(Step.COMMIT);
         long moved;
@@ -197,7 +199,7 @@ public final class IntentJournal {
         return moved;
     }
 
-    /** As {@link Transitions#moveCopy}. */
+    /** Commits the move of a mirror; see {@link Transitions#moveCopy}. */
     public boolean moveCopy(MovedCopy copy) throws ObjectStoreException {
         failpoints.before(Step.COMMIT);
         boolean moved = transitions.moveCopy(copy);
@@ -205,7 +207,7 @@ public final class IntentJournal {
         return moved;
     }
 
-    /** As {@link Transitions#release}. */
+    /** Releases the source bytes of committed moves; see {@link Transitions#release}. */
     public Set<IntentId> release(List<Intent> committed, Evidence again) throws ObjectStoreException {
         Set<IntentId> released = new HashSet<>();
         inParts(Step.RELEASE, committed.size(), SharedPack.MOST,
@@ -218,7 +220,11 @@ public final class IntentJournal {
         void make(int from, int to) throws ObjectStoreException;
     }
 
-    /** @param most objects in one command, unless clients would have to wait behind that */
+    /**
+     * Runs a bulk command in parts.
+     *
+     * @param most the maximum objects per part; fewer while clients are active
+     */
     private void inParts(Step step, int objects, int most, Command command) throws ObjectStoreException {
         int from = 0;
         while (from < objects) {
@@ -233,7 +239,7 @@ public final class IntentJournal {
         }
     }
 
-    /** Answers how far it came. */
+    /** Runs one part under the bulk lock, and returns its end index. */
     private int inTurn(Command command, int from, int last) throws ObjectStoreException {
         turn.lock();
         try {
@@ -247,12 +253,12 @@ public final class IntentJournal {
         }
     }
 
-    /** As {@link Transitions#stay}. */
+    /** Keeps versions local until the given time; see {@link Transitions#stay}. */
     public void stay(ContainerRef container, List<Generation> versions, Instant until) throws ObjectStoreException {
         transitions.stay(container, versions, until);
     }
 
-    /** As {@link Transitions#store}, part by part. */
+    /** Changes the versions' storage policy, in parts; see {@link Transitions#store}. */
     public long store(ContainerRef container, StoragePolicyName storagePolicy, List<Candidate> judged)
             throws ObjectStoreException {
         AtomicLong stored = new AtomicLong();
@@ -261,7 +267,7 @@ public final class IntentJournal {
         return stored.get();
     }
 
-    /** As {@link Transitions#advance}, but that a lost answer is looked up. */
+    /** Advances an intent, and resolves a lost response by rereading it; see {@link Transitions#advance}. */
     public Advance advance(Step step, Intent intent, TransitionState next) throws ObjectStoreException {
         failpoints.before(step);
         Advance outcome = known(intent, next);
@@ -269,7 +275,7 @@ public final class IntentJournal {
         return outcome;
     }
 
-    /** The intent as it stands now; a row that is gone with its version is taken for the one that we have. */
+    /** Returns the stored intent, or the given one if its row was deleted with its version. */
     public Intent reread(Intent intent) throws ObjectStoreException {
         return transitions.find(intent.container(), intent.id()).orElse(intent);
     }
@@ -290,7 +296,10 @@ public final class IntentJournal {
         }
     }
 
-    /** A row that already stands where we wanted it is our own earlier commit: a state names its attempt and owner. */
+    /**
+     * Treats a row that is already in the requested state as our own earlier commit, since a state names its attempt
+     * and owner.
+     */
     private static Advance settled(Advance outcome, TransitionState next) {
         return switch (outcome) {
             case Advance.Conflict conflict when conflict.stored().state().equals(next) ->

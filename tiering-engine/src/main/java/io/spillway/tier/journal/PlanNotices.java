@@ -29,7 +29,7 @@ public final class PlanNotices {
         }
     }
 
-    /** Each bucket, and whether its moves should begin before the next round. */
+    /** Returns and clears the pending buckets, each with whether its moves are urgent. */
     public synchronized Map<ContainerRef, Boolean> drain() {
         Map<ContainerRef, Boolean> drained = pending;
         pending = new HashMap<>();

@@ -1,6 +1,6 @@
 /**
- * The engine's one way to advance an intent. It turns a commit whose answer got lost into a known outcome, by reading
- * the row again. What a step means is decided by those who call it.
+ * The only way in which the engine advances intents. It resolves a commit with a lost response by rereading the row.
+ * Callers decide what each step means.
  */
 @NullMarked
 package io.spillway.tier.journal;

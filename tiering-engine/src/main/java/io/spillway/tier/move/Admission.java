@@ -133,7 +133,10 @@ public final class Admission {
         breaker.answered(target);
     }
 
-    /** Lets packs grow again. Single objects count too, because no packs may be left to show that the line is well. */
+    /**
+     * Records a successful upload, which lets packs grow again. Single objects count too, because no packs may be left
+     * to show that the network has recovered.
+     */
     void recordUpload(Target target) {
         breaker.worked(target);
         memory.recordSuccess(Direction.TO.route(target.name()));

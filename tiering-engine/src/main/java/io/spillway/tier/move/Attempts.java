@@ -24,7 +24,7 @@ import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.target.Target;
 
-/** Makes attempts of this owner. Each has a remote key of its own, but where objects stand under their own names. */
+/** Creates upload attempts. Each has a unique remote key, except in the native layout. */
 public final class Attempts {
     private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("yyyy/MM/dd").withZone(ZoneOffset.UTC);
 
@@ -41,9 +41,9 @@ public final class Attempts {
     }
 
     /**
-     * The attempt of a pack, named after an object in it; its number is above those that a single object gets.
+     * Creates the attempt of a shared pack, named after one of its intents and numbered above single-object attempts.
      *
-     * @param formerKey that its objects are encrypted with now; they stay so where new ones are not any more
+     * @param formerKey the objects' current encryption key, which is used if the target no longer encrypts
      */
     Attempt shared(IntentId named, AccountName account, Target target, Optional<String> formerKey)
             throws CloudException, IOException {
@@ -55,12 +55,12 @@ public final class Attempts {
                 random.nextInt(PackName.SHARED, Integer.MAX_VALUE), owner.epoch());
     }
 
-    /** The attempt of a copy of what stands elsewhere under the same key. */
+    /** Creates the attempt of a mirror, which keeps the original's key. */
     Attempt copy(Target target, CloudKey key) {
         return new Attempt(1, owner.epoch(), target.bucket(), target.bucketKey(key));
     }
 
-    /** The attempt of an object that travels alone: under its own name, if the layout has such and it can stand there. */
+    /** Creates the attempt of a single object, under its native name if the layout and the name allow it. */
     Attempt next(Intent intent, Candidates.ContainerEntry container, Target target, Target.Layout layout, int number)
             throws CloudException, IOException, ObjectStoreException {
         Epoch epoch = owner.epoch(container.ref());

@@ -17,17 +17,17 @@ import io.spillway.tier.pack.PackIdentity;
 import io.spillway.tier.pack.PackLayout;
 
 /**
- * The bytes of a version that travels alone, compressed once and kept in a file: a target gets their checksum before the
- * first of them, so they are read two or three times.
+ * A single version, compressed once into a temporary file. Its upload reads it two or three times, because the checksum
+ * is sent first.
  */
 record CompressedVersion(PackLayout layout, Spool bytes) {
-    /** Looked at before all is compressed, from the beginning to the end: what a film begins with is no film. */
+    /** Samples are spread over the whole object, because a header may compress when the rest does not. */
     private static final int SAMPLES = 4;
 
     /**
-     * Compresses a version, unless that would hardly save anything, or there is no room for it here.
+     * Compresses a version, unless it would barely shrink or scratch space is short.
      *
-     * @param clear how its pack would be without
+     * @param clear the uncompressed layout
      */
     static Optional<CompressedVersion> of(Path folder, PackLayout clear, PackContent content) throws IOException {
         long length = clear.entries().stream().mapToLong(entry -> entry.identity().length()).sum();
@@ -68,7 +68,7 @@ record CompressedVersion(PackLayout layout, Spool bytes) {
         return BlockCompressor.pays(read, stored);
     }
 
-    /** Answers how many bytes the metachunk takes. */
+    /** Compresses one metachunk, and returns its stored length. */
     private static long compress(InputStream in, long length, byte[] block, BlockCompressor compressor, Spool spool,
             long position) throws IOException {
         ByteBuffer lengths = ByteBuffer.allocate(BlockTable.bytes(length));

@@ -7,18 +7,18 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.tier.target.Target;
 
 /**
- * Reads the owner's marker of each target once in a pass over the open work. A node whose target is taken over goes on sending
- * there until its pass ends. That costs nothing but room: the marker is read again before any local bytes go.
+ * Verifies each target's owner marker once per scan. After a takeover, this node may upload until its scan ends. That
+ * only wastes space, because the marker is read again before any release.
  */
 final class MarkerReads {
-    /** Names and fingerprints: as many as there are targets. A read that is under way counts for the pass in which it began. */
+    /** The names and fingerprints of the verified targets. A read counts for the scan in which it began. */
     private volatile Set<String> ours = ConcurrentHashMap.newKeySet();
 
     void passBegins() {
         ours = ConcurrentHashMap.newKeySet();
     }
 
-    /** As {@link io.spillway.tier.target.OwnershipProof#prove}, unless that has succeeded in this pass. */
+    /** Verifies the target's ownership, unless that has succeeded in this scan. */
     void prove(Target target) throws CloudException {
         Set<String> known = ours;
         if (!known.contains(subject(target))) {
@@ -27,7 +27,7 @@ final class MarkerReads {
         }
     }
 
-    /** A target that has failed may be another one when it answers again. */
+    /** Drops the cached result, because a failed target may come back as different storage. */
     void forget(Target target) {
         ours.remove(subject(target));
     }

@@ -53,7 +53,7 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
         RecallWriter recalls, AlarmBook alarms, Path scratch) {
     static final Progress AWAITING_RESTORE = new Progress.Waiting("it is being restored from an archive class");
     private static final String VERSION_GONE = "the version is gone";
-    /** Of one pack. More names would tell an operator nothing new. */
+    /** The limit applies per pack. More alarms would tell an operator nothing new. */
     private static final int MAX_DAMAGE_ALARMS = 10;
 
     /**
@@ -129,7 +129,7 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
                     spare.orElseGet(() -> batch.memory.allocate(bufferSize(versions))))) {
                 reader.read(batch, versions, writer);
                 batch.discardDownloads();
-                // The next batch is encoded while this one is on the line.
+                // Release the memory, so that the next batch is encoded during this upload.
                 spare.ifPresent(_ -> batch.memory.close());
                 if (writer.versions().size() > 1) {
                     Attempt attempt = uploader.attempts().shared(intents.getFirst().id(), container.account(), target,

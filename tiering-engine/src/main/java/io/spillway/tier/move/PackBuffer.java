@@ -33,16 +33,16 @@ interface PackBuffer extends AutoCloseable {
         }
     }
 
-    /** Ends behind the last byte that was written. */
+    /** Reads from the offset to the last byte written. */
     InputStream open(long offset);
 
-    /** Drops what was written behind this length. */
+    /** Discards the bytes beyond this length. */
     void truncate(long length) throws IOException;
 
     @Override
     void close() throws IOException;
 
-    /** Empty if neither the memory budget nor the disk has the space. */
+    /** Allocates a pack buffer, or returns empty if neither the memory budget nor the disk has the space. */
     static Optional<PackBuffer> withinBudget(Path scratch, long capacity) {
         Optional<TransferMemory.Lease> lease = TransferMemory.NODE.reserveSpare(capacity);
         try {

@@ -25,7 +25,10 @@ import io.spillway.tier.target.Target;
 final class PackWriter implements SourceReader.Sink, AutoCloseable {
     /** After this many incompressible blocks in a row, the bucket probably holds media or archives. */
     private static final int INCOMPRESSIBLE_RUN = 16;
-    /** Of further blocks only this many bytes are tried first, to notice when that changes. */
+    /**
+     * After a run of incompressible blocks, only this many bytes of each block are tried first, to detect compressible
+     * data.
+     */
     private static final int SAMPLE_BYTES = 16 << 10;
 
     private final PackBuffer buffer;

@@ -27,12 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Evacuates one of the two copies of a remote object. The stored bytes pass through the pipeline unchanged and keep
- * their key, so that the other copy can stay. Pointers name two whole copies at every moment.
+ * Evacuates one of a remote object's two mirrors. The stored bytes and their key do not change, so the other mirror can
+ * stay. The metadata always points to two complete mirrors.
  *
  * @param from the pair that holds the object now
- * @param source the member of that pair that is evacuated
- * @param destination the target that replaces that member
+ * @param source the member being evacuated
+ * @param destination the target that replaces it
  * @param to the resulting pair
  */
 public record PairRoute(Target from, Target source, Target destination, Target to) {
@@ -71,7 +71,7 @@ public record PairRoute(Target from, Target source, Target destination, Target t
             if (e instanceof CloudException.Archived || e.getCause() instanceof CloudException.Archived) {
                 boolean _ = reader.restores().prepare(pack.object());
             } else {
-                LOG.warn("a copy of {} in target {} moves later: {}", pack.object().key(), from.name(), e.getMessage());
+                LOG.warn("could not move a mirror of {} in target {}; will retry: {}", pack.object().key(), from.name(), e.getMessage());
             }
         }
         return false;

@@ -19,9 +19,9 @@ import io.spillway.tier.target.RemotePack;
 import io.spillway.tier.target.Target;
 import org.jspecify.annotations.Nullable;
 
-/** The version that an object in a target carries, read from there. Whoever reads checks it against the directory. */
+/** Reads a version's bytes from its remote object. The caller verifies them against the directory. */
 record RemoteContent(Target target, ExactRef ref, List<PackEntry> entries) implements PackContent {
-    /** Reads from a pack how it is laid out. */
+    /** Reads a pack's layout from the target. */
     static PackLayout layout(Target target, ExactRef ref, long length) throws CloudException, IOException {
         PackReader reader = PackReader.open(new RemotePack(target, ref, length));
         return PackLayout.of(reader.entries().stream().map(PackLayout.Entry::identity).toList());
@@ -38,10 +38,10 @@ record RemoteContent(Target target, ExactRef ref, List<PackEntry> entries) imple
         return new Stream(entry, position);
     }
 
-    /** Metachunk after metachunk. */
+    /** Concatenates the metachunks. */
     private final class Stream extends BulkInput {
         private int entry;
-        /** In the bytes that the metachunk takes. */
+        /** The offset in the current metachunk's stored bytes. */
         private long position;
         private @Nullable CloudContent content;
 

@@ -16,14 +16,14 @@ import io.spillway.line.BulkInput;
 import io.spillway.tier.pack.PackContent;
 
 /**
- * The bytes of a large object on their way to a target, in a file that goes when it is closed or the process ends. They are
- * read two or three times: each time would be paid, if they come from another target, or take the time to compress them.
+ * A temporary file for an upload's bytes, deleted on close or process exit. An upload reads them two or three times,
+ * and this avoids repeating a download or compression.
  */
 final class Spool implements PackContent, PackBuffer {
     /** The JDK copies an array through a direct buffer of its size, which it keeps for the thread. */
     private static final int STEP = 256 << 10;
 
-    /** Bytes that all open ones may come to have: several moves begin before the first has filled its file. */
+    /** The space reserved by all open spools, since several moves may start before any has filled its file. */
     private static final AtomicLong PROMISED = new AtomicLong();
 
     private final FileChannel file;
@@ -34,7 +34,7 @@ final class Spool implements PackContent, PackBuffer {
         this.promised = new AtomicLong(promised);
     }
 
-    /** None if this and the others that are open would take more than half of what is free on the disk. */
+    /** Creates an empty spool, unless all spools together would exceed half of the free disk space. */
     static Optional<Spool> empty(Path folder, long length) throws IOException {
         Files.createDirectories(folder);
         if (Files.getFileStore(folder).getUsableSpace() / 2 < PROMISED.addAndGet(length)) {
@@ -51,7 +51,7 @@ final class Spool implements PackContent, PackBuffer {
         }
     }
 
-    /** The same with these bytes in it. */
+    /** Creates a spool with the given content, if there is space. */
     static Optional<Spool> of(Path folder, PackContent content, long length) throws IOException {
         Optional<Spool> spool = empty(folder, length);
         if (spool.isPresent()) {

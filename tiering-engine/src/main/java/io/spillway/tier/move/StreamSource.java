@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectSource;
 
-/** The next bytes of a stream, exactly so many, as the store takes them in; the stream stays open behind them. */
+/** Supplies a fixed number of a stream's bytes to the store, and leaves the stream open. */
 final class StreamSource implements ObjectSource {
     private static final int BUFFER_BYTES = 32 << 10;
 
@@ -48,7 +48,7 @@ final class StreamSource implements ObjectSource {
         return target.position() - before;
     }
 
-    /** The store compares a recalled metachunk with what the directory knows; nothing is to be added. */
+    /** Returns no checksums, because the store verifies a recalled metachunk against the directory. */
     @Override
     public Map<ChecksumAlgorithm, byte[]> expected() {
         return Map.of();

@@ -6,12 +6,13 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * The rate at which moves take what clients leave. The goal is a p99 of at most 1.5 times the quiet one, which is the same as
- * fewer than one request in a hundred above that limit. So the rate follows an error budget: each request earns a little
- * credit, each slow one costs one. Once a second the rate rises while there is credit, and is halved when slow requests
- * have overdrawn it. Unlike a p99 of each second, that works at a few requests a second too.
+ * Adapts the rate of moves to client latency. The goal is a p99 of at most 1.5 times the baseline, that is, fewer than
+ * one request in a hundred above that limit. The rate follows an error budget: each request earns a little credit, and
+ * each slow one costs one. Every second, the rate rises if there is credit, and halves if it is overdrawn. Unlike a
+ * per-second p99, this works at low request rates too.
  *
- * <p>The quiet latency comes from requests that met no move. If there were none for a while, moves pause for a few seconds.
+ * <p>The baseline comes from requests that overlapped no move. If there were none for a while, moves pause for a few
+ * seconds.
  */
 public final class AdaptiveRate {
 
@@ -21,7 +22,7 @@ public final class AdaptiveRate {
     }
 
     private static final double SLOWDOWN = 1.5;
-    /** Clients see the network and their own work on top of what is measured here, and notice no less than this. */
+    /** Clients do not notice a smaller slowdown beside their network and processing time. */
     private static final long UNNOTICED = Duration.ofMillis(1).toNanos();
     /** The share of requests that may be slow, with a margin below one in a hundred. */
     private static final double BUDGET = 0.008;
@@ -31,9 +32,9 @@ public final class AdaptiveRate {
     private static final int LONGEST_DEBT = 10;
     private static final int LEAST_SAMPLES = 20;
 
-    /** Below this a pack would wait for long. */
+    /** Below this rate, in bytes per second, a pack would wait too long. */
     private static final double LEAST = 1 << 20;
-    /** From here on moves are not held back at all. */
+    /** At this rate, in bytes per second, throttling stops. */
     private static final double FULL = 1 << 30;
     private static final double CAUTIOUS_RISE = 1.25;
 
@@ -43,7 +44,7 @@ public final class AdaptiveRate {
     /** Pauses to measure cost moves a tenth of their time. */
     private static final long PAUSE = Duration.ofSeconds(3).toNanos();
     private static final long PAUSE_EVERY = Duration.ofSeconds(30).toNanos();
-    /** Without a request for this long, the clients that are there use other nodes, and their latency is not known. */
+    /** After this long without a request, any active clients use other nodes, so their latency is unknown. */
     private static final long BLIND = Duration.ofSeconds(5).toNanos();
 
     private final double initial;
@@ -101,7 +102,6 @@ public final class AdaptiveRate {
         this.pauseEnd = lastWork;
     }
 
-    /** A client's request has ended. */
     public synchronized void request(Kind kind, Duration latency) {
         long now = advance();
         long took = latency.toNanos();
@@ -118,14 +118,12 @@ public final class AdaptiveRate {
         }
     }
 
-    /** A move has done a step of so many bytes. */
     synchronized void worked(long bytes) {
         lastWork = advance();
         lastWanted = lastWork;
         bytesInWindow += bytes;
     }
 
-    /** A move waits for its turn. */
     synchronized void waiting() {
         lastWanted = advance();
     }
@@ -136,7 +134,7 @@ public final class AdaptiveRate {
         return now - lastRequest > BLIND ? initial : rate >= FULL ? Double.POSITIVE_INFINITY : rate;
     }
 
-    /** Nanoseconds for which moves are to pause, so that the quiet latency is measured; 0 if they go on. */
+    /** Returns how many nanoseconds moves must pause for a baseline measurement. */
     synchronized long pause() {
         long now = advance();
         return Math.max(0, pauseEnd - now);
@@ -160,7 +158,7 @@ public final class AdaptiveRate {
             inDebt |= tracked.credit < 0;
         }
         if (now - lastWanted > BLIND) {
-            // The next moves meet another load. Like TCP after an idle time, they find their rate by doubling.
+            // After an idle period the load may differ, so restart with doubling, as TCP does.
             rate = Math.max(rate, initial);
             rise = 2;
         }
@@ -168,7 +166,7 @@ public final class AdaptiveRate {
             return;
         }
         if (overdrawn) {
-            // Half of what really moved: the rate may be far above what disks and target can do.
+            // Halve the measured throughput, because the limit may be far above what the disks and target achieve.
             double moved = bytesInWindow * 1e9 / (now - windowBegin);
             rate = Math.max(LEAST, Math.min(rate, moved > 0 ? Math.max(moved, rate / 8) : rate) / 2);
             rise = CAUTIOUS_RISE;

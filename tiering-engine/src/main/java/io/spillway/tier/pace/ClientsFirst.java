@@ -18,27 +18,29 @@ import io.spillway.policy.fact.PoolUse;
 import io.spillway.tier.pack.PackContent;
 
 /**
- * Holds moves back while clients use the store. A move takes the directory, the processors and perhaps a disk, and requests wait for
- * them. So moves begin at a pace, and all work is done in short steps with rests between them. The rate is fixed, or follows the clients'
- * latency ({@link AdaptiveRate}).
+ * Throttles moves while clients are active, because they compete for the directory, processors and disks. Moves start
+ * at a limited rate, and run in short steps with pauses. The rate is fixed, or follows client latency
+ * ({@link AdaptiveRate}).
  */
 public final class ClientsFirst {
     private static final ScopedValue<Boolean> FULL_SPEED = ScopedValue.newInstance();
-    /** For engines that share the store with nobody. */
+    /** For an engine that has no clients. */
     public static final ClientsFirst NOBODY = new ClientsFirst(() -> false, 1);
     private static final Duration LOOK = Duration.ofMillis(100);
-    /** As many times as long as a step, so that what many steps write comes to the disk little by little. */
+    /** A pause lasts this many times as long as its step, which spreads the writes over time. */
     private static final int RESTS = 4;
-    /** A step that took longer says more about the disk than about the step. */
+    /** Pauses are capped, because a very slow step reflects the disk and not the step's cost. */
     private static final Duration LONGEST_REST = Duration.ofMillis(50);
 
     /** Streaming a byte costs an eighth of what a small object's byte does, with its rows and its file. */
     private static final int STREAMED = 8;
-    /** Bytes of a usual pack. A very large object keeps others waiting no longer than that; then they share the pace. */
+    /**
+     * A large object is charged at most one typical pack at its start, so that it does not block other moves for long.
+     */
     private static final long LONGEST_TURN = 16 << 20;
-    /** Of what streams while no move may begin. */
+    /** The bytes per second that running uploads keep, even when no new move may start. */
     private static final long LEAST_STREAMED = 8 << 20;
-    /** Read at a time: half a millisecond of work. */
+    /** One step is about half a millisecond of work. */
     private static final int STEP_BYTES = 256 << 10;
 
     private final BooleanSupplier inUse;
@@ -48,8 +50,8 @@ public final class ClientsFirst {
     private final RateLimiter streams;
 
     /**
-     * @param inUse whether clients use the store now
-     * @param perSecond bytes of packs that may move meanwhile; with 0, nothing begins to move until clients are gone
+     * @param inUse whether clients are active
+     * @param perSecond the pack bytes per second meanwhile; with 0, no move starts until clients are idle
      */
     public ClientsFirst(BooleanSupplier inUse, long perSecond) {
         this(inUse, perSecond, Optional.empty());
@@ -68,16 +70,16 @@ public final class ClientsFirst {
         return adaptive.map(AdaptiveRate::perSecond).orElse((double) perSecond);
     }
 
-    /** A client's request has ended. */
     public void request(AdaptiveRate.Kind kind, Duration latency) {
         adaptive.ifPresent(rate -> rate.request(kind, latency));
     }
 
     /**
-     * Moves give way only while the disks have room: a write that fails is worse than one that waits. With a pace of 0 they always do.
+     * Creates a throttle that stops applying when the disks are nearly full, since failed writes are worse than slow
+     * ones. A rate of 0 always applies.
      *
-     * @param adaptive whether {@code perSecond} is only where the rate begins
-     * @param nanos the clock that only goes on
+     * @param adaptive whether {@code perSecond} is only the initial rate
+     * @param nanos a monotonic clock
      */
     public static ClientsFirst whileThereIsRoom(BooleanSupplier inUse, long perSecond, boolean adaptive,
             Supplier<PoolUse> disks,
@@ -88,12 +90,11 @@ public final class ClientsFirst {
     }
 
     /**
-     * Waits for the turn of a pack, or of an object that goes alone. Several that went together would each take so long that the
-     * target seemed to hang.
+     * Waits until a pack or single object may start. Started together, uploads would each be so slow that the target
+     * seemed to hang.
      *
-     * @param isPack whether it is one
-     * @param goesOn run now and then, so that nobody takes this for a target that hangs
-     * @param isOver whether nobody is to wait any longer
+     * @param goesOn called periodically, so that the wait is not mistaken for a hang
+     * @param isOver ends the wait early
      */
     public void await(boolean isPack, long bytes, Runnable goesOn, BooleanSupplier isOver) {
         pauseToMeasure();
@@ -137,31 +138,30 @@ public final class ClientsFirst {
     public boolean areThere() {
         boolean there = inUse.getAsBoolean() && Double.isFinite(rate());
         if (!there) {
-            // Packs that go before their turn must not keep later ones waiting.
+            // Clear the reservations, so that packs that start early do not delay later ones.
             packs.clear();
         }
         return there;
     }
 
     /**
-     * Rests some times as long as a step took, if clients are there.
+     * Pauses for a multiple of a step's duration, if clients are active.
      *
-     * @param begun when the step began, by {@link System#nanoTime}
+     * @param begun the step's start, by {@link System#nanoTime}
      */
     public void restAfter(long begun) {
         adaptive.ifPresent(rate -> rate.worked(0));
         if (inUse.getAsBoolean()) {
-            // The rests shrink as an adaptive rate grows, or they alone would keep moves at a fifth of their speed.
+            // Pauses shrink as the adaptive rate grows, or they alone would limit moves to a fifth of full speed.
             double rests = adaptive.isEmpty() ? RESTS : RESTS * Math.min(1, perSecond / rate());
             yieldFor(Math.min((long) (rests * (System.nanoTime() - begun)), LONGEST_REST.toNanos()));
         }
     }
 
     /**
-     * The same bytes, whose readers take turns and rest while clients are there. Whatever they compress, encrypt and send is spread
-     * over time with that.
+     * Throttles reads of the content while clients are active, which also slows its compression, encryption and upload.
      *
-     * @param patience after which nobody rests any more, so that a very large object arrives in time
+     * @param patience when throttling stops, so that a very large upload does not time out
      */
     public PackContent gently(PackContent content, Duration patience) {
         if (FULL_SPEED.isBound()) {
@@ -190,7 +190,7 @@ public final class ClientsFirst {
         };
     }
 
-    /** Asked at every step, so it remembers its answer for a while. */
+    /** Caches whether the disks have free space, because every step asks. */
     private static final class Room {
         private static final double FULL = 0.9;
         private static final Duration REMEMBERED = Duration.ofSeconds(5);

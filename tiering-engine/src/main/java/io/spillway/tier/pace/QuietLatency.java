@@ -26,7 +26,7 @@ final class QuietLatency {
         return samples;
     }
 
-    /** In nanoseconds; with fewer than a hundred samples it is the longest of them. */
+    /** Returns the p99 in nanoseconds, or the maximum if there are fewer than a hundred samples. */
     long p99() {
         double above = 0;
         int bucket = BUCKETS - 1;

@@ -1,4 +1,4 @@
-/** How the engine makes way for clients. */
+/** Throttles the tiering engine so that client requests have priority. */
 @NullMarked
 package io.spillway.tier.pace;
 

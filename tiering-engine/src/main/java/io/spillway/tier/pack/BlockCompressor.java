@@ -6,17 +6,17 @@ import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdCompressCtx;
 import com.github.luben.zstd.util.ZstdVersion;
 
-/** Makes blocks smaller, where that pays: what a film or a zip file has is left as it is. For one thread. */
+/** Compresses blocks with Zstandard, and leaves incompressible ones unchanged. Not thread-safe. */
 public final class BlockCompressor implements AutoCloseable {
-    /** The next ones take twice the time and more, and save less than a tenth of what is left. */
+    /** Higher levels take at least twice as long, and save less than a further tenth. */
     private static final int LEVEL = 1;
-    /** A block has to save a sixteenth: to read it takes time too. */
+    /** Compression must save a sixteenth, because decompression also takes time. */
     private static final int LEAST_SAVED = 16;
 
     private final ZstdCompressCtx zstd = new ZstdCompressCtx().setLevel(LEVEL);
     private byte[] frame = new byte[0];
 
-    /** Answers what the block is to be in a pack: as long as it was if it is the block itself. It is overwritten by the next. */
+    /** Returns the compressed block, or the input if it barely shrinks. The next call overwrites the result. */
     public ByteBuffer compress(byte[] bytes, int offset, int length) {
         int bound = (int) Zstd.compressBound(length);
         if (frame.length < bound) {
@@ -28,12 +28,11 @@ public final class BlockCompressor implements AutoCloseable {
                 : ByteBuffer.wrap(bytes, offset, length);
     }
 
-    /** Another one may make other bytes of the same block. */
+    /** Identifies the library version and level, since others may compress the same block differently. */
     static String version() {
         return ZstdVersion.VERSION + " " + LEVEL;
     }
 
-    /** Whether so many bytes instead of those are worth it. */
     public static boolean pays(long length, long compressed) {
         return compressed < length - length / LEAST_SAVED;
     }

@@ -6,13 +6,13 @@ import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.ZstdException;
 import org.jspecify.annotations.Nullable;
 
-/** Makes compressed blocks what they were. What a frame says of its own size is not believed. For one thread. */
+/** Decompresses blocks, without trusting the size in a frame's header. Not thread-safe. */
 public final class BlockDecompressor implements AutoCloseable {
-    /** Made for the first frame: films and zip files have none. */
+    /** The context is created lazily, because incompressible data never needs it. */
     private @Nullable ZstdDecompressCtx zstd;
     private byte[] frame = new byte[0];
 
-    /** An array for a frame of so many bytes, which may be longer; the next call gives the same again. */
+    /** Returns a reused input buffer of at least this size. */
     public byte[] frame(int bytes) {
         if (frame.length < bytes) {
             frame = new byte[bytes];
@@ -21,10 +21,10 @@ public final class BlockDecompressor implements AutoCloseable {
     }
 
     /**
-     * Puts a block into a buffer, which has room for it.
+     * Decompresses a block into a buffer that has space for it.
      *
-     * @param stored bytes of the frame, which are the first of the array that {@link #frame} gave
-     * @param length of the block
+     * @param stored the frame's length, at the start of the array from {@link #frame}
+     * @param length the uncompressed length
      * @throws MalformedPackException if the frame is damaged
      */
     public void decompress(int stored, int length, ByteBuffer into) throws MalformedPackException {

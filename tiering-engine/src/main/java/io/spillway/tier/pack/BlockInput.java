@@ -10,7 +10,7 @@ public abstract class BlockInput extends BulkInput {
 
     private ByteBuffer block = ByteBuffer.allocate(0);
 
-    /** Has no bytes at the end. */
+    /** Returns the next block, or an empty buffer at the end. */
     protected abstract ByteBuffer nextBlock() throws IOException;
 
     @Override

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 
 import org.jspecify.annotations.Nullable;
 
-/** The blocks of a metachunk as they were, one after the other, out of the bytes that it takes in a pack. */
+/** Reads a metachunk's stored bytes as a sequence of decompressed blocks. */
 public final class BlockStream {
     private final InputStream in;
     private final BlockTable table;
@@ -29,7 +29,7 @@ public final class BlockStream {
         this.table = BlockTable.of(length, stored, lengths);
     }
 
-    /** The metachunk itself. Closing the result leaves {@code in} open. */
+    /** Returns a stream of the decompressed metachunk. Closing it leaves {@code in} open. */
     public static InputStream decompressing(InputStream in, long length, long stored) {
         return new BlockInput() {
             private final BlockDecompressor decompressor = new BlockDecompressor();
@@ -52,7 +52,7 @@ public final class BlockStream {
         };
     }
 
-    /** Puts the next block into the buffer, which has an array and room for it; false if there is none. */
+    /** Reads the next block into the buffer, which must be array-backed and large enough. Returns false at the end. */
     public boolean next(ByteBuffer into) throws IOException {
         if (next == table.blocks()) {
             return false;

@@ -3,12 +3,12 @@ package io.spillway.tier.pack;
 import java.nio.ByteBuffer;
 
 /**
- * Where the blocks of a metachunk are among the bytes that it takes in a pack. Compressed, each is a frame that can be read
- * alone; the lengths of several stand before them.
+ * The offsets of a metachunk's blocks within its stored bytes. Each compressed block is an independent frame; if there
+ * are several, a table of their lengths precedes them.
  */
 public final class BlockTable {
     private final long length;
-    /** Where each block begins, and where the last one ends; empty if they stand as they are. */
+    /** The block boundaries; empty if the metachunk is not compressed. */
     private final int[] starts;
 
     private BlockTable(long length, int[] starts) {
@@ -16,18 +16,18 @@ public final class BlockTable {
         this.starts = starts;
     }
 
-    /** Bytes that the lengths of the blocks take before a compressed metachunk of this length. One block needs none. */
+    /** Returns the size of a compressed metachunk's length table; 0 for a single block. */
     public static int bytes(long length) {
         return length <= Pack.BLOCK_BYTES ? 0 : 4 * PackFormat.blocks(length);
     }
 
     /**
-     * Makes the table of a metachunk.
+     * Parses a metachunk's table.
      *
-     * @param length of the metachunk
-     * @param stored bytes that it takes in the pack
-     * @param lengths the first {@link #bytes} of these, if it is compressed
-     * @throws MalformedPackException if they cannot be the lengths of its blocks
+     * @param length the uncompressed length
+     * @param stored the length in the pack
+     * @param lengths the first {@link #bytes} stored bytes, if compressed
+     * @throws MalformedPackException if the lengths are inconsistent
      */
     public static BlockTable of(long length, long stored, byte[] lengths) throws MalformedPackException {
         if (stored == length) {
@@ -52,8 +52,8 @@ public final class BlockTable {
     }
 
     /**
-     * How many bytes a compressed metachunk takes whose last frame ends there: one more, if the number would say that it is
-     * not compressed. One block that takes as many as it has is not.
+     * Returns the stored length of a compressed metachunk whose last frame ends at {@code end}. One byte is added if it
+     * would equal the original length, which means uncompressed. A single block of that length is uncompressed.
      */
     public static long total(long length, long end) {
         return end == length && length > Pack.BLOCK_BYTES ? end + 1 : end;
@@ -63,17 +63,16 @@ public final class BlockTable {
         return PackFormat.blocks(length);
     }
 
-    /** Of the metachunk itself. */
+    /** Returns a block's uncompressed length. */
     public int length(int block) {
         return (int) Math.min(Pack.BLOCK_BYTES, length - (long) block * Pack.BLOCK_BYTES);
     }
 
-    /** Where the block begins; that of the one behind the last is where that ends. */
+    /** Returns a block's stored offset. The index after the last block gives the end. */
     public long start(int block) {
         return starts.length == 0 ? Math.min(length, (long) block * Pack.BLOCK_BYTES) : starts[block];
     }
 
-    /** Bytes that the block takes; as many as it has, if it stands as it is. */
     public int stored(int block) {
         return (int) (start(block + 1) - start(block));
     }

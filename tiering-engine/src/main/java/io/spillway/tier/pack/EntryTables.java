@@ -12,15 +12,15 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables of block CRCs that stand behind the bytes of each entry. Those that no earlier look has made are made of the bytes as they
- * pass by on their way to a target, and compared with the identity before they are given out: so a version is read once.
+ * The tables of block CRCs that follow each pack entry. Tables not known in advance are computed during the upload and
+ * checked against the identity, so that a version is read only once.
  */
 final class EntryTables {
     private final PackLayout layout;
     private final PackContent content;
     private final @Nullable Entry[] entries;
 
-    /** What is known of one entry: its table from an earlier look, or else the CRCs of the blocks that passed by. */
+    /** One entry's precomputed table, or the CRCs of the blocks streamed so far. */
     private static final class Entry {
         private final int[] crcs;
         private final BitSet passed = new BitSet();
@@ -31,7 +31,7 @@ final class EntryTables {
         }
     }
 
-    /** @param known of all entries, or of none */
+    /** @param known the precomputed tables of all entries, or an empty list */
     EntryTables(PackLayout layout, PackContent content, List<byte[]> known) {
         this.layout = layout;
         this.content = content;
@@ -63,10 +63,10 @@ final class EntryTables {
     }
 
     /**
-     * The table of an entry. Blocks that have not passed by are read for that: an earlier attempt has sent them, or a concurrent
-    * part has yet to. That happens outside the lock, which every part needs.
+     * Returns an entry's table. Blocks that this upload has not streamed, as after a resume or with concurrent parts,
+     * are read outside the lock.
      *
-     * @throws PackContentException if its content is not what the identity says
+     * @throws PackContentException if the content does not match the identity
      */
     byte[] of(int index) throws IOException {
         PackLayout.Entry place = layout.entries().get(index);
@@ -104,7 +104,7 @@ final class EntryTables {
         }
     }
 
-    /** Bytes of an entry from this offset of it, to be sent. */
+    /** Opens an entry at an offset, and records block CRCs as it is read. */
     InputStream passing(int index, long from, PackContent opening) throws IOException {
         PackLayout.Entry place = layout.entries().get(index);
         boolean known;

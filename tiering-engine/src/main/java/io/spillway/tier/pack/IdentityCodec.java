@@ -15,7 +15,7 @@ import io.spillway.cluster.api.name.VersionId;
 
 /** The identity record of an entry as bytes: marker, length, fields, CRC32C. */
 final class IdentityCodec {
-    /** Marker and length stand before the fields. */
+    /** The size of the marker and length that precede the fields. */
     static final int PREFIX_BYTES = 8;
     private static final HexFormat HEX = HexFormat.of();
 

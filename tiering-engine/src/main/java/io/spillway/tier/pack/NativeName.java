@@ -7,14 +7,13 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 
 /**
- * Where an object stands in a target as itself: {@code objects/<bucket>/<key>} below the target's prefix. All versions of the
- * object stand there, and perhaps what others have put; a pointer names the one that it means.
+ * An object's key in the native layout: {@code objects/<bucket>/<key>} below the target's prefix. All its versions
+ * share that key, and other programs may write to it, so pointers name an exact version.
  */
 public record NativeName(ContainerName bucket, ObjectKey key) {
-    /** What all their keys begin with. */
     public static final String FOLDER = "objects/";
 
-    /** Empty if the key is of something else, such as a pack. */
+    /** Parses a native object name, or returns empty for any other key, such as a pack's. */
     public static Optional<NativeName> of(CloudKey key) {
         String name = key.value();
         int end = name.indexOf('/', FOLDER.length());
@@ -25,12 +24,12 @@ public record NativeName(ContainerName bucket, ObjectKey key) {
                         : Optional.empty();
     }
 
-    /** Whether the key is in the folder of these names, whoever has put something there. */
+    /** Returns whether the key is under the native prefix, regardless of who wrote it. */
     public static boolean is(CloudKey key) {
         return key.value().startsWith(FOLDER);
     }
 
-    /** Empty if the name cannot stand in every target as it is; see {@link CloudKey}. */
+    /** Returns the remote key; empty if it is not valid in every target. See {@link CloudKey}. */
     public Optional<CloudKey> cloudKey() {
         try {
             return Optional.of(new CloudKey(FOLDER + bucket + "/" + key));

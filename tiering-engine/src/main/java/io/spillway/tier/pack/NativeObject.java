@@ -10,7 +10,7 @@ import java.util.zip.CheckedInputStream;
 import io.spillway.cloud.api.CloudLabel;
 import io.spillway.cloud.api.CloudSource;
 
-/** The bytes of one version as they are, ready to be sent. */
+/** A version's unmodified bytes as an upload source. */
 public record NativeObject(long length, String crc32c, PackContent content, CloudLabel label) implements CloudSource {
     /**
      * Reads the whole content once and checks it against the identities.
@@ -33,7 +33,6 @@ public record NativeObject(long length, String crc32c, PackContent content, Clou
                 HexFormat.of().toHexDigits((int) crc.getValue()), content, CloudLabel.NONE);
     }
 
-    /** The same bytes with a label. */
     public NativeObject with(CloudLabel other) {
         return new NativeObject(length, crc32c, content, other);
     }

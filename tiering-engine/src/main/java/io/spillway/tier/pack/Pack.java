@@ -7,9 +7,9 @@ import java.util.Optional;
 
 import io.spillway.cloud.api.CloudSource;
 
-/** A pack ready to be sent: its length is known, and its bytes can be read from any offset, again and again. */
+/** A pack ready for upload. Its length is known, and it can be read repeatedly from any offset. */
 public final class Pack implements CloudSource {
-    /** Bytes of a block, which has a checksum. */
+    /** The size of a checksummed block. */
     public static final int BLOCK_BYTES = PackFormat.BLOCK_BYTES;
 
     private final PackLayout layout;
@@ -37,14 +37,14 @@ public final class Pack implements CloudSource {
         return of(layout, PackDigest.of(layout, content), content);
     }
 
-    /** The same for a pack that no target gets as it is: once it is encrypted, it has another checksum. */
+    /** Verifies the content, but skips the whole-pack checksum, which encryption would change. */
     public static Pack toEncrypt(PackLayout layout, PackContent content) throws IOException {
         return of(layout, PackDigest.ofEntries(layout, content), content);
     }
 
     /**
-     * The same, but reads nothing yet: the content is checked as it passes by, when the pack is read, and that of each metachunk before
-     * the pack goes on behind it. So the end of a pack of wrong content is never there to be sent.
+     * Creates a pack without reading the content. Each metachunk is verified as it streams, before any later bytes, so
+     * the upload of a corrupt pack can never complete.
      */
     public static Pack unread(PackLayout layout, PackContent content) {
         return new Pack(layout, Optional.empty(), new EntryTables(layout, content, List.of()), content);
@@ -77,7 +77,7 @@ public final class Pack implements CloudSource {
         return new PackStream(this, offset);
     }
 
-    /** The bytes of the version from this offset of it. */
+    /** Opens the objects' content at an offset. */
     InputStream content(long offset) throws IOException {
         return content.open(offset);
     }

@@ -4,12 +4,11 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** A pack that can be read at any place; what a reader needs of a target, or of a file. */
+/** Random access to a pack in a target or a file. */
 public interface PackBytes {
-    /** Bytes of the whole pack. */
     long length();
 
-    /** Exactly these bytes; a stream that ends early is taken for damage. The caller closes it. */
+    /** Opens exactly this range; a short stream counts as damage. The caller closes it. */
     InputStream open(long offset, long length) throws IOException;
 
     /** Wraps a pack that is in memory. */

@@ -4,7 +4,7 @@ import java.io.IOException;
 
 import org.jspecify.annotations.Nullable;
 
-/** The version's own bytes cannot be read, or are not those that the directory knows; the target is not at fault. */
+/** A version's source bytes are unreadable or do not match its metadata. The destination target is not at fault. */
 public final class PackContentException extends IOException {
     public PackContentException(String message, @Nullable Throwable cause) {
         super(message, cause);

@@ -12,14 +12,13 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
 /**
- * What only reading the version can tell: the block CRCs of each entry, and the checksum of the pack. Made by a first
- * pass over the bytes, because a target wants the checksum before the first byte is sent.
+ * The checksums of a pack, computed in a first pass because a target needs them before the upload.
  *
- * @param tables the CRC table of each entry as it stands in the pack
- * @param crc32c CRC-32C of the whole pack, lower-case hex; empty if nobody wants it
+ * @param tables each entry's encoded table of block CRCs
+ * @param crc32c the whole pack's CRC-32C in lower-case hex; empty if not requested
  */
 record PackDigest(List<byte[]> tables, Optional<String> crc32c) {
-    /** With the checksum of the whole. */
+    /** Computes the block CRCs and the whole pack's checksum. */
     static PackDigest of(PackLayout layout, PackContent content) throws IOException {
         var pack = new CRC32C();
         List<byte[]> tables = tables(layout, content, Optional.of(pack));
@@ -56,7 +55,10 @@ record PackDigest(List<byte[]> tables, Optional<String> crc32c) {
         pack.ifPresent(crc -> crc.update(bytes));
     }
 
-    /** What was compressed is made what it was, so that nothing leaves which cannot come back. */
+    /**
+     * Verifies an entry and returns its CRC table. Compressed blocks are decompressed, so that nothing unreadable is
+     * uploaded.
+     */
     static byte[] readEntry(InputStream in, PackIdentity identity, BlockDecompressor decompressor,
             ByteBuffer clear) throws IOException {
         int[] crcs = new int[PackFormat.blocks(identity.length())];
@@ -71,7 +73,7 @@ record PackDigest(List<byte[]> tables, Optional<String> crc32c) {
         return table(identity, crcs);
     }
 
-    /** The table of an entry with these block checksums, if it may have them. */
+    /** Encodes a table of block checksums, after checking them against the identity. */
     static byte[] table(PackIdentity identity, int[] crcs) throws PackContentException {
         if (!PackFormat.digest(crcs).equals(identity.blocksDigest())) {
             throw new PackContentException("metachunk " + identity.metachunk()

@@ -7,7 +7,7 @@ import java.util.HexFormat;
 import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.name.ClusterId;
 
-/** Figures of format 2 and the parts that have one form each; all numbers are big-endian. */
+/** The constants and fixed records of pack format 2. All numbers are big-endian. */
 final class PackFormat {
     static final long HEADER_MAGIC = ascii("SPILPACK");
     static final long FOOTER_MAGIC = ascii("KCAPLIPS");
@@ -21,13 +21,13 @@ final class PackFormat {
     static final int FOOTER_BYTES = 32;
     static final int INDEX_ENTRY_BYTES = 24;
     static final int SHA256_BYTES = 32;
-    /** As the blocks of chunk files, so that both are checked in the same pieces. */
+    /** This equals the block size of chunk files, so that both have the same checksums. */
     static final int BLOCK_BYTES = 256 * 1024;
     /** A metachunk is at most 64 MiB by default and may be configured; its CRCs are read into memory at once. */
     static final long MAX_ENTRY_BYTES = 1L << 30;
     /** 5 TiB in metachunks of 64 MiB are 81,920; a reader takes up to this many into memory. */
     static final int MAX_ENTRIES = 1 << 20;
-    /** Names and key have their own limits; this is above what they can make together. */
+    /** This exceeds the combined maximum lengths of the names and the key. */
     static final int MAX_IDENTITY_BYTES = 2048;
 
     private PackFormat() {}
@@ -45,7 +45,7 @@ final class PackFormat {
         return Digests.crc32c(ByteBuffer.wrap(bytes, offset, length));
     }
 
-    /** Puts the CRC of what the buffer holds so far, which fills it, and returns the whole. */
+    /** Appends the CRC of the buffer's content, and returns all its bytes. */
     static byte[] seal(ByteBuffer buffer) {
         buffer.putInt(Digests.crc32c(buffer.duplicate().flip())).flip();
         var sealed = new byte[buffer.remaining()];
@@ -67,7 +67,7 @@ final class PackFormat {
         return seal(table);
     }
 
-    /** SHA-256 over block checksums, lower-case hex: what an identity tells of its bytes. */
+    /** Returns the SHA-256 of the block checksums in lower-case hex, as an identity stores it. */
     static String digest(int[] crcs) {
         ByteBuffer bytes = ByteBuffer.allocate(4 * crcs.length);
         bytes.asIntBuffer().put(crcs);

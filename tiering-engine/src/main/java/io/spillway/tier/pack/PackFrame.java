@@ -13,7 +13,7 @@ import io.spillway.cluster.api.name.ClusterId;
  * Header, footer and index of a pack, checked against each other.
  */
 record PackFrame(short version, ClusterId cluster, long indexOffset, List<Place> places) {
-    /** Where the index puts an entry. */
+    /** An entry's position according to the pack's index. */
     record Place(long offset, long dataOffset, long length) {}
 
     static PackFrame read(PackBytes bytes) throws IOException {
@@ -52,7 +52,7 @@ record PackFrame(short version, ClusterId cluster, long indexOffset, List<Place>
         }
         if (packBytes != bytes.length()) {
             throw new MalformedPackException(
-                    "the footer tells of " + packBytes + " bytes, the object has " + bytes.length());
+                    "the footer declares " + packBytes + " bytes, the object has " + bytes.length());
         }
         if (entries <= 0 || entries > PackFormat.MAX_ENTRIES
                 || indexBytes != 8 + PackFormat.INDEX_ENTRY_BYTES * entries + 4

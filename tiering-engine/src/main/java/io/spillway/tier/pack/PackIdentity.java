@@ -7,17 +7,17 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 
 /**
- * Whose bytes an entry holds; written before the bytes, so that a pack alone tells what it is.
+ * Identifies the object in a pack entry. It precedes the data, which makes a pack self-describing.
  *
- * @param metachunk its index in the version, from 0
- * @param metachunks how many the version has
- * @param length of the metachunk in bytes
- * @param blocksDigest SHA-256 over the metachunk's block checksums, lower-case hex
- * @param stored bytes that the metachunk takes in the pack; another number than {@code length} if it is compressed
+ * @param metachunk the zero-based index in the version
+ * @param metachunks the version's number of metachunks
+ * @param length the metachunk's length in bytes
+ * @param blocksDigest the SHA-256 of its block checksums, in lower-case hex
+ * @param stored its length in the pack, which differs from {@code length} if it is compressed
  */
 public record PackIdentity(ClusterId cluster, AccountName account, ContainerName container, ObjectKey key,
         VersionId version, int metachunk, int metachunks, long length, String blocksDigest, long stored) {
-    /** Of a metachunk that is not compressed. */
+    /** Creates the identity of an uncompressed metachunk. */
     public PackIdentity(ClusterId cluster, AccountName account, ContainerName container, ObjectKey key,
             VersionId version, int metachunk, int metachunks, long length, String blocksDigest) {
         this(cluster, account, container, key, version, metachunk, metachunks, length, blocksDigest, length);
@@ -39,7 +39,6 @@ public record PackIdentity(ClusterId cluster, AccountName account, ContainerName
         }
     }
 
-    /** The same, where the metachunk takes so many bytes. */
     public PackIdentity taking(long bytes) {
         return new PackIdentity(cluster, account, container, key, version, metachunk, metachunks, length, blocksDigest,
                 bytes);

@@ -10,7 +10,7 @@ import java.util.List;
 import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.name.ClusterId;
 
-/** Where everything of a pack will stand, known before a byte of its objects has been read. */
+/** The offsets of all parts of a pack, computed without reading its objects. */
 public final class PackLayout {
     private final ClusterId cluster;
     private final List<Entry> entries;
@@ -18,11 +18,11 @@ public final class PackLayout {
     private final int indexBytes;
 
     /**
-     * One entry and its place.
+     * An entry and its offsets.
      *
-     * @param offset of the identity record in the pack
-     * @param dataOffset of the first byte of the metachunk in the pack
-     * @param contentOffset of that byte in the metachunks as they are stored, one after the other
+     * @param offset the identity record's offset in the pack
+     * @param dataOffset the metachunk's offset in the pack
+     * @param contentOffset its offset in the concatenated stored metachunks
      */
     public record Entry(PackIdentity identity, long offset, long dataOffset, long contentOffset) {
         long tableOffset() {
@@ -67,7 +67,7 @@ public final class PackLayout {
         return entries;
     }
 
-    /** Whether another pack has the same metachunks, however many bytes they take there. */
+    /** Returns whether another pack has the same metachunks, ignoring compression. */
     public boolean hasThoseOf(PackLayout other) {
         return clear().equals(other.clear());
     }
@@ -80,7 +80,7 @@ public final class PackLayout {
         return entries.stream().anyMatch(entry -> entry.identity().stored() != entry.identity().length());
     }
 
-    /** Tells apart packs of the same metachunks that are compressed otherwise, in 32 hex digits. */
+    /** Returns 32 hex digits that distinguish differently compressed packs of the same metachunks. */
     public String fingerprint() {
         MessageDigest digest = Digests.sha256();
         digest.update(index());

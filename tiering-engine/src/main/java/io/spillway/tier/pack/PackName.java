@@ -7,29 +7,29 @@ import java.util.regex.Pattern;
 import io.spillway.cloud.api.CloudKey;
 
 /**
- * The name of a pack below a target's prefix, as docs/internals/formats/remote-pack.md has it.
+ * A pack's name below a target's prefix; see docs/internals/formats/remote-pack.md.
  *
- * @param dataKey that it is encrypted with; empty if it is plain
- * @param day of the attempt in UTC, {@code yyyy/mm/dd}
- * @param intent that moved an object in it, or did once
- * @param number of the attempt
+ * @param dataKey its encryption key, if any
+ * @param day the attempt's date in UTC, {@code yyyy/mm/dd}
+ * @param intent the ID of an intent that originally moved one of its objects
+ * @param number the attempt's number
  */
 public record PackName(String cluster, Optional<DataKey> dataKey, String day, String intent, int number) {
-    /** From here on the number says that several objects share the pack. */
+    /** Attempt numbers from this value up mark a pack that several objects share. */
     public static final int SHARED = 1 << 16;
 
     private static final Pattern FORM = Pattern.compile("([0-9a-f-]{36})/(?:([0-9a-f]{32})/)?(\\d{4}/\\d\\d/\\d\\d)/"
             + "([^/.]+)(?:\\.([\\w-]{54}))?-(\\d{1,10})\\.pack");
 
     /**
-     * The key of one remote object. It stands in a pack's name, so that a reader who has the pointer fetches nothing for it.
+     * The wrapped key of one remote object. It is part of the pack's name, so a reader needs no extra request for it.
      *
-     * @param id of the account's key that has wrapped it
-     * @param wrapped in Base64 for URLs
+     * @param id the ID of the wrapping account key
+     * @param wrapped the key in URL-safe Base64
      */
     public record DataKey(String id, String wrapped) {}
 
-    /** Empty if the key is no pack's. */
+    /** Parses a key; empty if it does not name a pack. */
     public static Optional<PackName> of(CloudKey key) {
         Matcher parts = FORM.matcher(key.value());
         return parts.matches() && (parts.group(2) == null) == (parts.group(5) == null)
@@ -46,7 +46,7 @@ public record PackName(String cluster, Optional<DataKey> dataKey, String day, St
                 intent, dataKey.map(key -> "." + key.wrapped()).orElse(""), number));
     }
 
-    /** Of the account's key, if it is encrypted. */
+    /** Returns the ID of the account key, if the pack is encrypted. */
     public Optional<String> keyId() {
         return dataKey.map(DataKey::id);
     }

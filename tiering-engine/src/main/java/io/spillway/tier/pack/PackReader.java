@@ -12,8 +12,8 @@ import java.util.Optional;
 import io.spillway.cluster.api.name.ClusterId;
 
 /**
- * Reads a pack by nothing but its own bytes. Every number is checked against the pack's length before anything of that
- * size is allocated or asked for.
+ * Reads a pack without any external metadata. Every size is checked against the pack's length before it is allocated or
+ * requested.
  */
 public final class PackReader {
     private final PackBytes bytes;
@@ -67,7 +67,7 @@ public final class PackReader {
         copy(bytes, entry, out);
     }
 
-    /** Tells whose a pack is, without reading its other identities: all its entries are of one bucket. */
+    /** Reads only the first identity, which names the bucket of all entries. */
     public static PackIdentity firstIdentity(PackBytes bytes) throws IOException {
         PackFrame frame = PackFrame.read(bytes);
         return identity(bytes, frame, frame.places().getFirst(), PackFormat.HEADER_BYTES);
@@ -129,7 +129,7 @@ public final class PackReader {
                                         place.length(), "the entry at offset " + place.offset())))
                                 : Optional.empty());
         if (identity.stored() != place.length()) {
-            throw new MalformedPackException("identity and index tell different lengths for the entry at offset "
+            throw new MalformedPackException("the identity and the index have different lengths for the entry at offset "
                     + place.offset() + ": " + identity.stored() + " and " + place.length());
         }
         return identity;

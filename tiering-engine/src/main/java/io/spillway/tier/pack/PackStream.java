@@ -8,7 +8,7 @@ import java.util.Objects;
 import io.spillway.line.BulkInput;
 import org.jspecify.annotations.Nullable;
 
-/** A pack as one stream: what was computed comes from memory, the metachunks from the version as they are asked for. */
+/** Streams a pack, generating its framing in memory and reading its metachunks on demand. */
 final class PackStream extends BulkInput {
     private final Pack pack;
     private long position;
@@ -84,7 +84,7 @@ final class PackStream extends BulkInput {
         part = new ByteArrayInputStream(bytes, skipped, rest);
     }
 
-    /** The metachunks follow each other in the version as in the pack, so a stream once opened is always in its place. */
+    /** Opens the content only once, because the pack reads its metachunks in sequence. */
     private InputStream contentAt(long offset) throws IOException {
         if (content == null) {
             content = pack.content(offset);

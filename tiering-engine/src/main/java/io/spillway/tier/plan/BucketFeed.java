@@ -29,7 +29,7 @@ final class BucketFeed {
     private final Simulation simulation;
     private final FolderFacts folders;
     private final boolean versioned;
-    /** Whether an expiry of a current version changes what the rules say of those behind it. */
+    /** Whether expiring a current version changes how the rules apply to its older versions. */
     private final boolean shifts;
     private Optional<ObjectKey> key = Optional.empty();
 

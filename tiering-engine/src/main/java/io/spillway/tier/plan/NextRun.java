@@ -17,13 +17,13 @@ import io.spillway.policy.evaluation.Verdict;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.forecast.BudgetUse;
 
-/** What decides over the next run of a planned policy besides its rules: the pool's level, and the budget that is left. */
+/** The conditions of a planned policy's next run: the pool's usage and the remaining budget. */
 public final class NextRun {
     private final Source source;
     private Optional<Terms> terms = Optional.empty();
     private Optional<Paused> paused = Optional.empty();
 
-    /** Asked once, and late: choosing the objects of a capacity rule reads all buckets. */
+    /** Supplies the conditions once and lazily, because evaluating a capacity rule reads all buckets. */
     public interface Source {
         Terms terms() throws ObjectStoreException;
     }

@@ -34,7 +34,7 @@ import io.spillway.tier.plan.PolicyPlan.Uncopied;
 
 /** Adds up the effects of a plan, bucket by bucket. For one thread. */
 final class PlanSums {
-    /** Of each kind: enough to see whether a rule means what its author meant. */
+    /** This many examples of each effect show whether a rule does what its author meant. */
     private static final int EXAMPLES = 3;
 
     private final Optional<PolicyVersion> to;
@@ -51,11 +51,11 @@ final class PlanSums {
     private final List<Braked> braked = new ArrayList<>();
     private final List<Uncopied> uncopied = new ArrayList<>();
     private long objects;
-    /** Of the bucket at hand: all versions, and the current ones among them. */
+    /** The total of all versions in the current bucket. */
     private Amount all = Amount.NONE;
     private Amount current = Amount.NONE;
     private Expiring expiring = Expiring.NONE;
-    /** What expires there only with a copy, by the site that is to have it. */
+    /** The expiries in the current bucket that require a site replica, by site. */
     private final Map<String, Expiring> requiring = new TreeMap<>();
 
     /** @param current how many of the objects are not old versions */
@@ -79,7 +79,10 @@ final class PlanSums {
         return objects;
     }
 
-    /** What follows the next run comes from the bill's replay, which knows budgets and each object's later steps. */
+    /**
+     * Builds the result. Effects after the next run come from the cost simulation, which models budgets and later
+     * transitions.
+     */
     Found found(Buckets buckets, List<String> problems, Optional<Bill> bill) {
         bill.ifPresent(made -> made.prognosis().soon().forEach((name, soon) -> rules.computeIfPresent(name,
                 (_, rule) -> new RuleEffect(rule.held(), rule.now(),
@@ -150,7 +153,7 @@ final class PlanSums {
         requiring.clear();
     }
 
-    /** Counts as the brake will, as if nothing had expired there lately. Old versions are judged first. */
+    /** Ends a bucket, and predicts the deletion brake assuming no recent expiries. Noncurrent versions count first. */
     void leave(ContainerEntry container) {
         requiring.forEach((site, due) -> {
             if (copies.look(site, container.ref(), List.of(), 0) instanceof Answer.Wait(String reason)) {

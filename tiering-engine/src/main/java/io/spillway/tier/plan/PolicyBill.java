@@ -41,15 +41,15 @@ import io.spillway.tier.run.GovernedContainers;
  * @param covers the buckets
  */
 public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers, Policy policy, Terms terms) {
-    /** Each has a simulation of its own, and takes one of a bucket's readers. */
+    /** Each thread runs its own simulation, and uses one of a bucket's readers. */
     private static final int MOST_THREADS = Hardware.here().scale(2, 8, 512);
-    /** The bill of fewer objects is there before somebody could have read an estimate. */
+    /** With fewer objects, the exact bill is so quick that no estimate is needed. */
     private static final long QUICK = 200_000;
     private static final int SAMPLE = 50_000;
     private static final int PAGE = 500;
     private static final int SAMPLED_PARTS = 16;
 
-    /** For the buckets that the policy governs. */
+    /** Creates the calculation for the buckets that the policy governs. */
     public static PolicyBill of(Candidates candidates, PolicyVersion version, Terms terms) {
         return new PolicyBill(candidates, container -> GovernedContainers.governs(version, container), version.policy(),
                 terms);
@@ -59,15 +59,15 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
         return new PolicyBill(candidates, covers, policy, other);
     }
 
-    /** What a bill is told while it is made, and tells. */
+    /** Receives the progress of a calculation, and can cancel it. */
     public interface Course {
-        /** Told now and then how many objects were looked at; by any thread. */
+        /** Receives the number of objects scanned so far, from any thread. */
         default void looked(long objects) {}
 
-        /** Told an estimate before the first object is looked at, where the bill takes long. */
+        /** Receives a sampled estimate before a long scan. */
         default void estimated(Bill bill) {}
 
-        /** Asked before each page; the bill of one that may not go on is of no use. */
+        /** Is called before each page. After it returns false, the result must be discarded. */
         default boolean goesOn() {
             return true;
         }
@@ -81,10 +81,10 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
         OptionalInt countNext(BucketFeed feed) throws ObjectStoreException;
     }
 
-    /** Some objects of a bucket that holds so many. */
+    /** A sample of a bucket, with the bucket's total number of objects. */
     private record Sample(ContainerEntry container, List<Outline> outlines, long objects) {}
 
-    /** The bill. A bucket that cannot be read is passed over, and named in it. */
+    /** Calculates the bill. Unreadable buckets are skipped and named in the result. */
     public Bill make(Course course) throws ObjectStoreException {
         if (!course.goesOn()) {
             return Bill.joined(List.of());
@@ -115,10 +115,10 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
             }
             return Simulation.bill(done).with(List.copyOf(unread)).lacking(List.copyOf(unread));
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a defect in the bill of policy " + policy.name(), e.getCause());
+            throw new IllegalStateException("internal error in the cost estimate of policy " + policy.name(), e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted in the bill of policy " + policy.name(), e);
+            throw new IllegalStateException("interrupted while estimating the cost of policy " + policy.name(), e);
         }
     }
 
@@ -200,10 +200,10 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
     }
 
     /**
-     * From some objects of each part of each bucket; the rest is taken to be like them.
+     * Extrapolates a bill from samples of each bucket.
      *
-     * @param quick objects of which the bill itself is as quick, so that there is no estimate
-     * @param most objects that are read for it, or a few more
+     * @param quick the minimum number of objects for an estimate
+     * @param most the approximate sample size
      */
     Optional<Bill> estimate(long quick, int most) throws ObjectStoreException {
         Set<String> unread = new TreeSet<>();

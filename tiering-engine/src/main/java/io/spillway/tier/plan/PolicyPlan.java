@@ -107,12 +107,16 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
             List<Effect> examples, List<String> problems, List<String> notices, Map<String, Amount> waiting,
             Optional<Bill> bill) {}
 
-    /** @param reason why, and what can be done */
+    /**
+     * Objects that cannot expire because they lack a site replica.
+     *
+     * @param reason the cause and remedy
+     */
     public record Uncopied(ContainerName bucket, long objects, String reason) {}
 
     /**
-     * Of the objects of a bucket, old versions too, so many would expire now, and so many wait for a person. The two are
-     * estimates where it is the bytes that the brake stops, and objects differ in size.
+     * How many of a bucket's versions would expire now, and how many the deletion brake would hold for approval. Both
+     * are estimates if the byte limit applies and object sizes vary.
      */
     public record Braked(ContainerName bucket, long expiring, long waiting, long objects) {}
 
@@ -130,10 +134,10 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
     }
 
     /**
-     * Looks at every object.
+     * Scans every object and totals the effects.
      *
-     * @param looked is told how many it has looked at so far
-     * @param goesOn asked before each page; the plan of one that may not go on is of no use
+     * @param looked receives the number scanned so far
+     * @param goesOn checked before each page; after false, the result must be discarded
      */
     public Found find(LongConsumer looked, BooleanSupplier goesOn) throws ObjectStoreException {
         var sums = new PlanSums(to, copies, instant);
@@ -205,16 +209,16 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
     }
 
     /**
-     * Effects of the objects behind one, by bucket and key.
+     * Returns the next page of effects after a bucket and key.
      *
-     * @param last is told the last object that was looked at, to go on behind it; nothing when there are no more
+     * @param last receives the next cursor; it is not called at the end
      */
     public List<Effect> effects(Optional<ContainerName> bucket, Optional<ObjectKey> after, Last last)
             throws ObjectStoreException {
         List<Effect> effects = new ArrayList<>();
         Optional<NextRun.Pass> resumed = bucket.flatMap(name -> after.flatMap(key -> run.resume(name, key)));
         NextRun.Pass pass = resumed.isPresent() ? resumed.get() : run.begin(budget());
-        // The bucket itself comes first again, behind the key.
+        // Resume in the cursor's bucket, after its key.
         boolean[] found = {false};
         each(container -> {
             int order = bucket.map(name -> container.name().value().compareTo(name.value())).orElse(1);
@@ -245,7 +249,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
         return effects;
     }
 
-    /** Told where a page of effects ended. */
+    /** Receives the cursor at which a page of effects ended. */
     public interface Last {
         void at(ContainerName bucket, ObjectKey key);
     }
@@ -319,8 +323,8 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
     }
 
     /**
-     * What the rules do next with an object, as far as its facts say. One that somebody recalled or brought back neither
-     * moves out nor expires before its stay is over.
+     * Returns an object's next action. A recalled or undeleted object neither moves out nor expires before its minimum
+     * local stay ends.
      */
     public static Optional<Due> next(Policy policy, Facts facts, Candidate candidate, Instant now) {
         Outlook outlook = Outlook.of(policy, facts);
@@ -351,7 +355,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
         };
     }
 
-    /** An object expires, or gets another storage policy, whatever is under way with it. It moves on only when its last move is over, with the release. */
+    /** Delays a move until the previous one is released. Expiry and storage policy changes do not wait. */
     private static Optional<Due> afterRelease(Due due, Candidate candidate, Optional<Intent> open) {
         if (!candidate.intended() || open.filter(Intent::copies).isPresent() || due.then() instanceof Action.Expire
                 || due.then() instanceof Action.Store) {

@@ -12,11 +12,11 @@ import io.spillway.cluster.api.transition.TransitionState.Former;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
 
-/** Looks whether what an object left in a target is still whole, before anything is pointed back at it. */
+/** Verifies that an object's previous location in a target is intact, before metadata points back to it. */
 public record FormerCopies(RemoteObjects objects, Targets targets, InstantSource clock) {
     public boolean stands(ContainerRef container, Former former) throws ObjectStoreException {
         Optional<RemoteObjects.Held> held = objects.find(container, former.pack());
-        // One of two copies may be in another target by now.
+        // Use the pack's current target, because a mirror may have been evacuated since.
         Optional<Target> target = held.flatMap(found -> targets.find(found.object().target())
                 .filter(there -> there.fingerprint().equals(found.object().fingerprint())));
         if (target.isEmpty()) {

@@ -17,27 +17,27 @@ import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.target.Target;
 
-/** Makes and compares the evidence of remote objects. */
+/** Verifies remote objects by the length and checksum that their target reports. */
 public final class Proofs {
     private Proofs() {}
 
-    /** Opens the source of the bytes that should be there; asked for only when the target's digest has to be made again. */
+    /** Supplies the expected bytes. It is called only if the target's kind of checksum must be computed locally. */
     @FunctionalInterface
     public interface Expected {
         CloudSource source() throws CloudException, IOException;
     }
 
     /**
-     * Asks for exactly this object and compares its length and digest with the source's.
+     * Compares an exact object version's length and checksum with the source's.
      *
-     * @throws CloudException.Corrupt if they differ, or the target vouches for nothing
+     * @throws CloudException.Corrupt if they differ, or the target reports no checksum
      */
     public static Evidence prove(Target target, RemoteObject remote, Expected expected, Instant now)
             throws CloudException, IOException {
         return compare(target.store().stat(target.exact(remote).ref()), remote, expected, now);
     }
 
-    /** The same for an answer that is there already. */
+    /** Verifies metadata that the target has already returned. */
     public static Evidence compare(StoredObject stored, RemoteObject remote, Expected expected, Instant now)
             throws CloudException, IOException {
         Checksum answered = evidenceOf(stored);
@@ -55,9 +55,9 @@ public final class Proofs {
     }
 
     /**
-     * Asks for exactly this object again and compares it with what it proved at first; no local byte is read.
+     * Compares an object with its first verification, without reading local bytes.
      *
-     * @throws CloudException.Corrupt if the evidence is another than then, or nobody could read the object
+     * @throws CloudException.Corrupt if it differs, or its encryption key was destroyed
      */
     public static Evidence again(Target target, RemoteObject remote, Evidence first, Instant now)
             throws CloudException {
@@ -75,13 +75,13 @@ public final class Proofs {
         }
     }
 
-    /** How a target is asked for an object. */
+    /** Fetches an object's metadata from a target. */
     @FunctionalInterface
     public interface Question {
         StoredObject ask(CloudRef ref) throws CloudException;
     }
 
-    /** The same with another question, for whoever reads the bytes too. */
+    /** Verifies again with a custom metadata request, for callers that read the bytes themselves. */
     public static Evidence again(Target target, Question question, RemoteObject remote, Evidence first, Instant now)
             throws CloudException {
         if (!target.canRead(remote)) {
@@ -99,7 +99,7 @@ public final class Proofs {
 
     private static Checksum evidenceOf(StoredObject stored) throws CloudException {
         return stored.evidence().orElseThrow(() -> new CloudException.Corrupt(
-                "the target vouches for no digest of " + stored.key() + "; it was not written by Spillway"));
+                "the target reports no checksum for " + stored.key() + "; it was not written by Spillway"));
     }
 
     private static CloudException different(RemoteObject remote, Checksum answered) {
@@ -107,7 +107,7 @@ public final class Proofs {
                 + kind(answered) + " " + answered.hex() + ", which is not that of the bytes that were sent");
     }
 
-    /** A digest that a target has answered, as it is kept. */
+    /** Converts a target's checksum to its stored form. */
     public static Evidence evidence(Checksum answered, Instant now) {
         return new Evidence(kind(answered), answered.hex(), now);
     }

@@ -1,6 +1,6 @@
 /**
- * What proves that a target holds exactly the bytes that we sent: its own evidence, asked for by exact generation and
- * compared with what the bytes here have. Nothing is sent or removed here.
+ * Verifies that a target holds exactly the uploaded bytes, by comparing its checksum of the exact generation with ours.
+ * This package uploads and deletes nothing.
  */
 @NullMarked
 package io.spillway.tier.proof;

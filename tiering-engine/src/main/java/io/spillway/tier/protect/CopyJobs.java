@@ -47,7 +47,7 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
             job -> List.of(job.kind, job.reason, job.bucket.value(), job.begun, job.state, job.seen, job.failed,
                     job.cursor));
 
-    /** Each reads or writes a whole bucket. */
+    /** Few jobs run at once, because each reads or writes a whole bucket. */
     private static final int AT_ONCE = 2;
     private static final Duration POLL = Duration.ofMillis(200);
 
@@ -180,7 +180,7 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
         };
     }
 
-    /** Returns how many did not come. */
+    /** Refetches the versions that lack local bytes, and returns how many failed. */
     private long refetch(JobRun<Job> run, ContainerRef bucket, List<Candidate> page) throws ObjectStoreException {
         List<Candidate> lacking = new ArrayList<>();
         for (Candidate version : page) {
@@ -210,7 +210,7 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
         return (long) copied.size() - dropIfIntact(ports.chunks(), ports.queue(), bucket, copied).size();
     }
 
-    /** Gives up the copies of those versions whose local bytes are intact, and returns them. */
+    /** Drops the protection copies of versions whose local bytes are intact, and returns those versions. */
     public static List<Generation> dropIfIntact(LocalChunks chunks, ProtectionQueue queue, ContainerRef bucket,
             List<Generation> versions) throws ObjectStoreException {
         List<Generation> intact = new ArrayList<>();
@@ -220,7 +220,7 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
                     intact.add(version);
                 }
             } catch (ObjectStoreException.NoSuchVersion _) {
-                // Its copy has gone with it.
+                // The version was deleted together with its protection copy.
             }
         }
         queue.dropCopies(bucket, intact);

@@ -29,7 +29,7 @@ final class Differences {
         try {
             page = ahead.isPresent() ? ahead.get().get() : read(cursor);
         } catch (ExecutionException _) {
-            // Read again, so that a lasting fault reaches the job as itself.
+            // Read again in this thread, so that a persistent failure is thrown unwrapped.
             page = read(cursor);
         }
         cursor = page.next();

@@ -16,7 +16,10 @@ import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.policy.Protection;
 import io.spillway.tier.target.Target;
 
-/** Lets one bucket's versions that were set aside leave the volumes. A move to the target that has them uploads nothing. */
+/**
+ * Releases the local bytes of versions that only a bucket's history keeps. It plans moves to the target that already
+ * has them, which upload nothing.
+ */
 final class HistoryRelease {
     /** Each release takes a backup of its own. */
     private static final Duration RELEASE_EVERY = Duration.ofMinutes(10);
@@ -39,7 +42,7 @@ final class HistoryRelease {
             return;
         }
         var cause = new Cause.ByRequest(Cause.ByRequest.HISTORY, now.truncatedTo(ChronoUnit.HOURS));
-        // A batch takes versions for a minute.
+        // Wait at least a minute, because a batch collects versions for that long.
         Instant before = urgent ? now : now.minus(Collections.max(List.of(wanted.keepLocal(), Duration.ofMinutes(1))));
         for (int versions = 0; versions < ProtectedBucket.MAX_PLANNED;) {
             Optional<ProtectionQueue.Batch> batch = ports.queue().unreleased(bucket, before);

@@ -43,18 +43,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rounds of one bucket. A round plans copies of what waits, gives them until the next round to arrive, backs the bucket up,
- * and only then publishes the recovery point that it had read before the backup. Idle buckets share one look for a second writer.
+ * Runs one bucket's protection rounds. A round plans protection copies of queued writes, waits for them until the next
+ * round, backs up the bucket, and only then publishes the recovery point read before the backup. Idle buckets share one
+ * check for a second writer.
  */
 public final class ProtectedBucket {
     private static final Logger LOG = LoggerFactory.getLogger(ProtectedBucket.class);
     private static final int PAGE = 4096;
-    /** Open intents take room in the bucket's file, and each scan reads them. */
+    /** Open intents are limited because they take space in the bucket's file, and each scan reads them. */
     static final int MAX_PLANNED = 16 * PAGE;
     private static final Duration POLL = Duration.ofMillis(100);
-    /** A hold may end by age or by a tag. */
+    /** Held versions are reviewed periodically, because a hold may end by age or by a tag. */
     private static final Duration REVIEW_EVERY = Duration.ofHours(6);
-    /** So many bytes fill their packs, so uploading them between two rounds adds hardly a request. */
+    /** This many bytes fill their packs, so uploading them between rounds adds almost no requests. */
     private static final long WORTH_AN_UPLOAD = 64 << 20;
     private static final int LOOKS_IN_A_ROUND = 5;
     /** Newer writes would overtake copies that gave up their wait. A target that hangs ends the wait much sooner. */
@@ -85,7 +86,7 @@ public final class ProtectedBucket {
     /** The oldest write that the last round left without a copy. */
     private Instant lastOldest = AFTER_SEED;
     private long due = System.nanoTime();
-    /** The last version of the first copy that was planned, and an intent of its page. */
+    /** The last version planned for the bucket's initial copy. */
     private Optional<VersionId> seeded = Optional.empty();
     private Optional<Intent> seedMark = Optional.empty();
 
@@ -152,12 +153,14 @@ public final class ProtectedBucket {
         return isDue;
     }
 
-    /** While uploads lag, a point is old when it is published, so the next one follows in half the time. */
+    /**
+     * Returns the round interval, halved while uploads lag because a recovery point is then already old when published.
+     */
     private long intervalNanos() {
         return wanted().every().toNanos() / (catchingUp ? 2 : 1);
     }
 
-    /** True a few times in each interval. */
+    /** Returns true a few times per interval. */
     boolean isTimeToLook() {
         boolean isTime = System.nanoTime() - nextLook >= 0;
         if (isTime) {
@@ -166,7 +169,7 @@ public final class ProtectedBucket {
         return isTime && wanted().target().isPresent();
     }
 
-    /** Keeps the line busy between rounds and during their backups, so that a round finds little left. */
+    /** Uploads between rounds and during their backups, so that each round has little left. */
     void uploadAhead() {
         try {
             History.State state = ports.history().state(ref());
@@ -185,12 +188,12 @@ public final class ProtectedBucket {
                 .filter(found -> state.writing() && !ended && ports.targets().evacuation(found.name()).isEmpty());
     }
 
-    /** False while the last round is still running. */
+    /** Marks a round as running; returns false if one already is. */
     boolean begin() {
         return running.compareAndSet(false, true);
     }
 
-    /** It calls no target, so it also works while a round hangs. */
+    /** Updates the alarms without calling a target, so it works even while a round hangs. */
     void watch() {
         try {
             alarms.look(ports.history().state(ref()), wanted().every(), failure);
@@ -298,7 +301,10 @@ public final class ProtectedBucket {
         queue.mark(ref(), List.copyOf(ports.readability().localFaults(ref(), failed).keySet()), Standing.LOST);
     }
 
-    /** Plans and starts the copies of new writes, if a page of them has so many bytes. Returns false if another thread is at it. */
+    /**
+     * Plans and starts protection copies of new writes, if a page has the minimum size. Returns false if another thread
+     * is doing so.
+     */
     private boolean startCopies(Target target, long leastBytes) throws ObjectStoreException {
         if (!starting.tryAcquire()) {
             return false;
@@ -386,7 +392,10 @@ public final class ProtectedBucket {
                         version -> FileTimes.mtime(waiting.getOrDefault(version, Map.of())));
     }
 
-    /** The copy replaces such a move, which would hold the recovery point back until its window opens. */
+    /**
+     * Returns whether the version has a move waiting for its time window. A protection copy replaces such a move, which
+     * would delay the recovery point.
+     */
     private boolean waitsForWindow(Generation version) throws ObjectStoreException {
         return ports.journal().open(ref(), version)
                 .filter(move -> move.state() instanceof TransitionState.Planned
@@ -414,7 +423,7 @@ public final class ProtectedBucket {
                 standing);
     }
 
-    /** Lets versions wait again whose hold has ended, or whose volumes have returned. */
+    /** Requeues versions whose hold has ended, or whose volumes have returned. */
     private void review() throws ObjectStoreException {
         Instant now = ports.clock().instant();
         if (Duration.between(reviewed, now).abs().compareTo(REVIEW_EVERY) >= 0) {
@@ -434,7 +443,7 @@ public final class ProtectedBucket {
                 .anyMatch(backup -> backup.complete() && backup.object().fingerprint().equals(target.fingerprint()));
     }
 
-    /** Returns why no recovery point was published. */
+    /** Backs up the bucket and publishes its recovery point. Returns the reason if that failed. */
     private Optional<String> backUp(Target target) throws ObjectStoreException, CloudException, IOException {
         Instant time = ports.clock().instant();
         History.State state = ports.history().state(ref());

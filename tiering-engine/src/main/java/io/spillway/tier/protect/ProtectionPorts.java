@@ -22,10 +22,10 @@ import io.spillway.tier.target.TargetCircuitBreaker;
 import io.spillway.tier.target.Targets;
 
 /**
- * What protection asks and tells.
+ * The dependencies of continuous protection.
  *
- * @param wake has the engine take up what was planned
- * @param led lists only the buckets that this node works on
+ * @param wake wakes the engine to start planned work
+ * @param led lists only the buckets that this node leads
  */
 public record ProtectionPorts(History history, ProtectionQueue queue, Candidates candidates, Candidates led,
         Transitions transitions, ContainerBackups recorded, KeptTexts texts, FormatLevels levels, LocalChunks chunks,

@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
 /** Gives each bucket that this node works on the history and protection that its policy asks for, and starts its rounds. */
 public final class Protector implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Protector.class);
-    /** In case a bucket has come from another group, or a step has failed. */
+    /** Reconciliation repeats in case a bucket has moved from another group, or a step has failed. */
     private static final Duration RECONCILE_EVERY = Duration.ofSeconds(30);
-    /** Each waits for its uploads and its backup. */
+    /** Each round occupies a thread while it waits for its uploads and backup. */
     private static final int MAX_ROUNDS = 32;
 
     private final ProtectionPorts ports;
@@ -42,7 +42,7 @@ public final class Protector implements AutoCloseable {
     private final Map<ContainerRef, ProtectedBucket> buckets = new ConcurrentHashMap<>();
     /** The registry's position at the last backup of the namespace, by target. */
     private final Map<String, Long> namespaceBackups = new ConcurrentHashMap<>();
-    /** A bucket has one round in it at most. */
+    /** The pool holds at most one round per bucket. */
     private final ThreadPoolExecutor rounds = new ThreadPoolExecutor(MAX_ROUNDS, MAX_ROUNDS, 1, TimeUnit.MINUTES,
             new LinkedBlockingQueue<>(), Thread.ofPlatform().daemon().name("protect-", 0).factory());
     private String reconciledFor = "";
@@ -134,7 +134,7 @@ public final class Protector implements AutoCloseable {
         reconciledAt = now;
     }
 
-    /** Returns whether the bucket has rounds. */
+    /** Applies a bucket's protection settings, and returns whether it needs rounds. */
     private boolean reconcile(ContainerEntry bucket, Optional<PolicyVersion> policy, ProtectedList.Entry listed) {
         Protection wanted = policy.map(version -> version.policy().protect()).orElse(Protection.NONE);
         // A policy that this release refuses changes no setting.

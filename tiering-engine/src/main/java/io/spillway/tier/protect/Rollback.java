@@ -41,7 +41,7 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
     /** A tally stores one unnamed count for each of these. The list is part of format 25, and must never change. */
     private static final List<Action> STORED_ACTIONS = List.of(Action.RESTORE, Action.REVERT, Action.REMOVE,
             Action.VERSIONS, Action.COPY, Action.GONE, Action.SKIPPED);
-    /** The row has little room beside the examples. */
+    /** Few reasons are stored, because the examples take most of the job's row. */
     private static final int MAX_REASONS = 3;
 
     /**
@@ -132,7 +132,7 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
                 done.atLeast(changed), reasons);
     }
 
-    /** One field on each line. */
+    /** Encodes the job with one field per line. */
     String text() {
         List<String> fields = new ArrayList<>(Stream.of(selection.container, selection.bucket.value(), selection.moment,
                 selection.prefix, selection.exact, selection.deleted, begun, position, state, problem.orElse(""),

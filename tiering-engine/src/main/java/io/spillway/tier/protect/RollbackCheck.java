@@ -134,7 +134,10 @@ final class RollbackCheck {
         return fault;
     }
 
-    /** The objects that a segment will stand for. Empty if they will differ from those of the moment. */
+    /**
+     * Returns the objects that a segment resolves to after the rollback; empty if they will differ from those at the
+     * rollback time.
+     */
     private Optional<List<Candidate>> afterRollback(ContainerEntry bucket, Segment segment)
             throws ObjectStoreException {
         Map<ObjectKey, Candidate> objects = new HashMap<>();

@@ -36,7 +36,7 @@ import io.spillway.tier.evidence.Readability;
 /** Rollbacks. A job counts first what would change, and waits to be resumed. Each key then changes atomically; the bucket does not. */
 public final class RollbackJobs extends JobRunner<Rollback> {
     private static final int HISTORY = 20;
-    /** After the rollback of a part, so many pages are searched for what is left of a wave. */
+    /** After a partial rollback, at most this many pages are searched for remaining changes of a wave. */
     private static final int WAVE_PAGES = 1000;
     private static final String UNKNOWN_STATE = "without a history, what the key held is not known: versioning was"
             + " off or suspended, a version was deleted for good, or the clock was wrong";
@@ -233,7 +233,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
         List<ObjectKey> keys = new ArrayList<>();
         for (Step step : selected) {
             if (obstacles.containsKey(step.key())) {
-                // An object that can be read must not give way to one that cannot.
+                // Never replace a readable object with an unreadable version.
                 steps.add(new Step(step.key(), Action.GONE, step.version()));
             } else if (run.state() == JobState.PLANNING) {
                 steps.add(step);

@@ -20,22 +20,22 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.text.Plural;
 
 /**
- * Unusually many overwrites and deletes in a bucket. Later bursts belong to the same wave until it is rolled back or
+ * Unusually many overwrites and deletes in a bucket. Later bursts join the same wave until it is rolled back or
  * dismissed.
  *
- * @param start the first of them by the access key that made most
- * @param last the beginning of its last period
- * @param lastBy the access key that made most changes in that period
+ * @param start the first change by the most active access key
+ * @param last the start of its last period
+ * @param lastBy the most active access key in that period
  */
 public record Wave(Instant start, Instant last, String by, String lastBy, long overwrites, long deletes) {
     static final Duration PERIOD = Duration.ofMinutes(10);
     private static final Duration COMPARED = Duration.ofDays(8);
-    /** The periods just before may belong to the wave, and are no measure for it. */
+    /** The baseline excludes this time before a period, which may already belong to the wave. */
     private static final Duration ONSET = Duration.ofHours(1);
     /** Below format level 26 a wave cannot be dismissed, so it ends after the next morning. */
     private static final Duration SHOWN = Duration.ofHours(24);
     private static final long FEWEST = 20;
-    /** Many, however large the bucket is. */
+    /** This many changes meet the size threshold in a bucket of any size. */
     private static final long MANY = 10_000;
     private static final int TIMES_USUAL = 3;
 
@@ -130,7 +130,7 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
         return new Wave(start, more.period(), by, more.by(), overwrites + more.overwrites(), deletes + more.deletes());
     }
 
-    /** The last moment before it. */
+    /** Returns the last instant before the wave. */
     public Instant before() {
         return start.minusMillis(1);
     }

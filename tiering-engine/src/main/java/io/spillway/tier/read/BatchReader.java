@@ -54,7 +54,7 @@ public final class BatchReader {
         this.prefix = prefix;
     }
 
-    /** It is called at most once for each copy, concurrently on the threads of the requests. */
+    /** Receives the result for each remote copy at most once, concurrently on the request threads. */
     public interface Receiver {
         /**
          * Takes one metachunk.

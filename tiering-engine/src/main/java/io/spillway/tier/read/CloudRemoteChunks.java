@@ -42,14 +42,14 @@ import io.spillway.tier.read.ReadableTargets.ReadableTarget;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remote metachunks through the cloud port: of the target that the pointer names, if it still is that target, and of
- * exactly the generation that the pointer names.
+ * Reads remote metachunks through the cloud port. It checks the target's identity, and reads exactly the generation
+ * that the pointer names.
  */
 public final class CloudRemoteChunks implements RemoteChunks {
-    /** An operator has to act; clients that come again each minute do no harm. */
+    /** The retry delay for faults that an operator must correct. */
     private static final Duration OPERATOR = Duration.ofMinutes(1);
 
-    /** Each says where the blocks of a large metachunk are, which is read in many ranges. One of 64 MiB has a KiB. */
+    /** Block tables are cached because a large metachunk is read in many ranges. The table for 64 MiB takes 1 KiB. */
     private static final int TABLES = 512;
 
     private final ReadableTargets targets;
@@ -170,7 +170,10 @@ public final class CloudRemoteChunks implements RemoteChunks {
         }
     }
 
-    /** Encrypted blocks are small, and have tags that hold for their own place alone. What is compressed has large blocks. */
+    /**
+     * Encrypted blocks are small and authenticated with their position, so they verify any range. Compressed blocks are
+     * too large for that.
+     */
     @Override
     public boolean checksRanges(RemoteCopy copy) {
         try {
@@ -207,7 +210,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
         tables.invalidate(copy);
     }
 
-    /** Asks for the places of the blocks, if there are several and nobody did of late. */
+    /** Returns a metachunk's block table, fetching it unless it is cached. */
     private BlockTable table(RemoteCopy copy, Stored stored) throws ObjectStoreException {
         int lengths = BlockTable.bytes(copy.length());
         var own = new CompletableFuture<Optional<BlockTable>>();
@@ -245,7 +248,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
         try {
             return restores.isPresent() && restores.get().isNeeded(copy);
         } catch (ObjectStoreException.Unavailable _) {
-            // Whoever asks for the archived copy of a pair is not made to wait for the other one.
+            // Let the client restore a pair's archived mirror while the other mirror is unavailable.
             return true;
         }
     }
@@ -274,7 +277,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
                 Generation.Exact.of(copy.version(), copy.etag().orElse("")));
     }
 
-    /** A target that cannot be asked is unavailable; one that answers otherwise than it once did is damage. */
+    /** Maps an unreachable target to an unavailable error, and a missing or changed object to damage. */
     private static ObjectStoreException translated(RemoteCopy copy, CloudException e) {
         String where = "target " + copy.target() + ": ";
         return switch (e) {
@@ -293,7 +296,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
         };
     }
 
-    /** A range of a remote object that goes on where it was, a few times, if its connection breaks. */
+    /** Reads a range of a remote object, and resumes a few times if the connection breaks. */
     private static final class ResumingBytes implements RemoteBytes {
         /** A connection may break once in a while; a target that breaks each of them is out of reach. */
         private static final int RESUMES = 2;
@@ -306,7 +309,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
         private int resumes;
         private @Nullable CloudContent content;
 
-        /** Opens the range, so that a target that is away is told before the first byte. */
+        /** Opens the range eagerly, so that an outage is reported before the first byte. */
         ResumingBytes(DecryptingReader reader, RemoteCopy copy, CloudRef ref, ByteRange range)
                 throws ObjectStoreException {
             this.reader = reader;

@@ -11,7 +11,7 @@ import io.spillway.tier.pack.BlockTable;
 import io.spillway.tier.pack.MalformedPackException;
 import io.spillway.tier.pack.Pack;
 
-/** A range of a compressed metachunk, block by block; straight into the reader's buffer, where that takes a whole one. */
+/** Decompresses a range of a metachunk block by block, directly into the caller's buffer when a whole block fits. */
 final class CompressedBytes implements RemoteBytes {
     private final RemoteCopy copy;
     private final BlockTable table;
@@ -20,7 +20,7 @@ final class CompressedBytes implements RemoteBytes {
     private final BlockDecompressor decompressor = new BlockDecompressor();
     private final long end;
     private long position;
-    /** What the reader's buffer did not take of a block. */
+    /** The part of the last block that did not fit the caller's buffer. */
     private ByteBuffer rest = ByteBuffer.allocate(0);
 
     /**
@@ -37,7 +37,7 @@ final class CompressedBytes implements RemoteBytes {
         this.end = range.end();
     }
 
-    /** Reads where the blocks are, from the first bytes that the metachunk takes. */
+    /** Reads the block table at the start of a stored metachunk. */
     static BlockTable table(RemoteCopy copy, RemoteBytes stored) throws ObjectStoreException {
         byte[] lengths = new byte[BlockTable.bytes(copy.length())];
         while (true) {
@@ -76,7 +76,7 @@ final class CompressedBytes implements RemoteBytes {
         return target.position() - before;
     }
 
-    /** The blocks that these bytes came from are read anew. */
+    /** Rewinds to reread the blocks of these bytes from another mirror. */
     @Override
     public boolean again(long bytes) throws ObjectStoreException {
         doubt.run();
@@ -119,7 +119,7 @@ final class CompressedBytes implements RemoteBytes {
         }
     }
 
-    /** Goes back by these damaged bytes, if there is another copy of them. */
+    /** Rewinds over damaged bytes to read another mirror, or throws if there is none. */
     private static void requireOther(RemoteCopy copy, RemoteBytes stored, long bytes, MalformedPackException e)
             throws ObjectStoreException {
         if (!stored.again(bytes)) {

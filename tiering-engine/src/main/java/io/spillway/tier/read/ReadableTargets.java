@@ -14,11 +14,11 @@ public interface ReadableTargets {
     Optional<ReadableTarget> find(String name);
 
     /**
-     * A target and what it is.
+     * A target that is open for reading.
      *
-     * @param reader of the bytes as they stand there
-     * @param keys that some or all of them are encrypted with
-     * @param restores of its archive classes; empty where nobody can ask for any
+     * @param reader reads the stored bytes
+     * @param keys decrypts them
+     * @param restores empty if archive restores cannot be requested
      */
     record ReadableTarget(TargetIdentity identity, CloudReader reader, EncryptionKeys keys,
             Optional<ArchiveRestores> restores) {

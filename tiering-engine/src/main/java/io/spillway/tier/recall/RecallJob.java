@@ -11,22 +11,24 @@ import io.spillway.cluster.api.job.StoredJob;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 
 /**
- * A recall of many objects.
+ * A bulk recall.
  *
- * @param stays until when rules leave the objects here
- * @param speed of the restores that archived objects need
- * @param found what there is to bring back, by target; while the job counts, what it has met so far
- * @param staying objects that are here already, and only get the new stay
- * @param left objects that are not here yet, as far as that was counted
- * @param problem why it does not go on, or what it could not bring back
+ * @param stays until when rules must leave the objects local
+ * @param speed the restore speed for archived objects
+ * @param found the objects to recall, by target; partial while planning
+ * @param staying the number of objects that are already local, and only get the new stay
+ * @param left the number not yet recalled, as last counted
+ * @param problem why the job is blocked, or what it failed to recall
  */
 public record RecallJob(String id, RecallSelection selection, Instant stays, Speed speed, Instant begun, JobState state,
         Map<String, Amount> found, long staying, long left, Optional<String> problem,
         Cursor cursor) implements StoredJob<RecallJob> {
     /**
-     * @param at where the job goes on to ask for objects; empty once it has asked for all
-     * @param round how often it has gone through its objects before
-     * @param asked objects that it has asked for in this round, and that were not here at once
+     * A job's progress.
+     *
+     * @param at where the scan continues; empty once all objects are requested
+     * @param round the number of earlier passes
+     * @param asked the objects requested in this pass that were not local at once
      */
     public record Cursor(Optional<RecallWalk.Position> at, int round, long asked) {
         static Cursor startOf(int round) {
@@ -35,10 +37,10 @@ public record RecallJob(String id, RecallSelection selection, Instant stays, Spe
     }
 
     /**
-     * Objects in one target.
+     * The totals for one target.
      *
-     * @param remoteObjects that hold those without a local copy, as far as their sizes tell
-     * @param localObjects those among them whose local copy is not released yet
+     * @param remoteObjects the number of remote objects to read, estimated from sizes
+     * @param localObjects how many of the objects still have local bytes
      */
     public record Amount(long objects, long bytes, double remoteObjects, long localObjects, long localBytes) {
         public Amount(long objects, long bytes, double remoteObjects) {
@@ -60,7 +62,7 @@ public record RecallJob(String id, RecallSelection selection, Instant stays, Spe
         found = Collections.unmodifiableMap(new TreeMap<>(found));
     }
 
-    /** Objects that there were to bring back. */
+    /** Returns the total number of objects to recall. */
     public long objects() {
         return found.values().stream().mapToLong(Amount::objects).sum();
     }

@@ -37,12 +37,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recalls of many objects. A job counts first what there is to bring back. Once somebody has agreed, it asks for one object
- * after the other, and goes through them again until none is left that comes. During a pause, what is on its way arrives.
+ * Runs bulk recalls. A job counts its objects and waits for approval. It then requests them, in repeated passes until
+ * none remains. Recalls in progress finish during a pause.
  */
 public final class RecallJobs extends JobRunner<RecallJob> {
     private static final int HISTORY = 50;
-    /** An object that has not come after so many requests needs a person. */
+    /** An object that is still remote after this many passes needs an operator. */
     private static final int ROUNDS = 3;
     /** A scan after each page would cut packs into several requests, and reread all running recalls. */
     private static final int OBJECTS_PER_SCAN = 8192;
@@ -61,8 +61,8 @@ public final class RecallJobs extends JobRunner<RecallJob> {
     private final AtomicLong batchesEnded = new AtomicLong();
 
     /**
-     * @param packs that small objects share in a target
-     * @param outage why a target cannot deliver now
+     * @param packs the pack limits by target
+     * @param outage why a target is unavailable, if it is
      */
     public RecallJobs(RecallWalk walk, RequestedRecalls recalls, Function<String, PackLimits> packs,
             Function<String, Optional<String>> outage, FormatLevels levels, Host host,
@@ -88,12 +88,12 @@ public final class RecallJobs extends JobRunner<RecallJob> {
             }
             recalls.hold(held);
         } catch (RuntimeException e) {
-            // Other moves do not wait for a damaged row, of which the directory tells.
-            LOG.warn("the recalls that are kept cannot be read, and wait: {}", e.toString());
+            // A damaged row must not block other moves. The directory reports it.
+            LOG.warn("stored recall jobs cannot be read, and are delayed: {}", e.toString());
         }
     }
 
-    /** Has the jobs count what is left soon, so that they end with their last object. */
+    /** Wakes the jobs to recount, so that each ends promptly after its last object. */
     public void batchEnded() {
         batchesEnded.incrementAndGet();
     }
@@ -182,7 +182,7 @@ public final class RecallJobs extends JobRunner<RecallJob> {
         long unreadable = job.cursor().asked() + page.unreadable();
         RecallJob counted = job.found(found, job.staying() + page.staying().size());
         if (page.next().isPresent()) {
-            // After a restart it counts anew.
+            // Planning progress is not saved, so a restart counts again.
             run.report(_ -> counted.at(new Cursor(page.next(), 0, unreadable)));
             return true;
         }
@@ -190,7 +190,7 @@ public final class RecallJobs extends JobRunner<RecallJob> {
                 .in(counted.isEmpty() && unreadable == 0 ? JobState.DONE : JobState.READY));
     }
 
-    /** Of a remote object. */
+    /** Returns the fraction of a remote object that an object of this length occupies. */
     private static double share(long length, PackLimits pack) {
         return length >= pack.bytes() ? 1 : Math.max((double) length / pack.bytes(), 1.0 / pack.objects());
     }
@@ -236,8 +236,7 @@ public final class RecallJobs extends JobRunner<RecallJob> {
         return advance(run, job.left(asked).in(JobState.DONE, asked == 0
                 ? Optional.empty()
                 : Optional.of(Plural.count(asked, "object")
-                        + " could not be brought back; spillway status and spillway object lost name them, and"
-                        + " spillway object explain tells why")));
+                        + " could not be brought back; spillway status and spillway object lost name them, and spillway object explain shows why")));
     }
 
     private static boolean advance(JobRun<RecallJob> run, RecallJob next) throws ObjectStoreException {

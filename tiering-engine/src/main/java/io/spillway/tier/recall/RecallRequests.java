@@ -31,7 +31,7 @@ import io.spillway.tier.move.VersionStore;
 import io.spillway.tier.proof.FormerCopies;
 import io.spillway.tier.run.IntentCounts;
 
-/** Turns the wish to have an object back into what its state asks for. */
+/** Handles a recall request according to the object's state: it plans a download, or undoes an unreleased move. */
 public final class RecallRequests {
     private final Candidates candidates;
     private final Transitions transitions;
@@ -41,17 +41,19 @@ public final class RecallRequests {
     private final VersionStore versions;
     private final ArchiveRestores restores;
 
-    /** What came of a request. */
     public enum Answer {
-        /** There is no such object. */
+        /** The object does not exist. */
         ABSENT,
-        /** Its bytes are on local volumes, and nothing is about to take them away. */
+        /** The object is on local volumes, and no move is pending. */
         LOCAL,
-        /** Its bytes are nowhere: they went with a lost node. */
+        /** The object's bytes were lost with a node. */
         LOST,
-        /** Its bytes will come back. */
+        /** A recall is planned or running. */
         PLANNED,
-        /** Something moves it just now, or its local copy is not whole while the remote one is still needed; ask again. */
+        /**
+         * The object is being moved, or its move cannot be undone because its source bytes are damaged. The caller
+         * should retry.
+         */
         BUSY
     }
 
@@ -66,7 +68,11 @@ public final class RecallRequests {
         this.restores = restores;
     }
 
-    /** @param speed of the restore that an object of an archive class needs first */
+    /**
+     * Recalls a key's current version.
+     *
+     * @param speed the restore speed if it is archived
+     */
     public Answer recall(ContainerRef container, ObjectKey key, Cause cause, Speed speed)
             throws ObjectStoreException {
         return recall(container, candidates.current(container, key), cause, speed);
@@ -150,7 +156,7 @@ public final class RecallRequests {
 
     private Answer takeBack(Intent open, Cause cause, Speed speed) throws ObjectStoreException {
         Answer answer = takeBack(open);
-        // What was on its way from one target to another is in the first one again.
+        // An undone move between targets leaves the object in its source target, so recall it from there.
         return answer == Answer.LOCAL && open.movement() instanceof Movement.Tier tier && tier.from().isPresent()
                 ? fetch(open.container(), open.generation(), tier.from().get(), cause, speed)
                 : answer;
@@ -159,7 +165,7 @@ public final class RecallRequests {
     private Answer takeBack(Intent open) throws ObjectStoreException {
         String reason = IntentCounts.RECALLED;
         return switch (open.state()) {
-            // The local bytes will be all there is, so they are read before the remote ones are given up.
+            // Verify the source bytes first, because they will be the only ones left.
             case Committed committed ->
                 isWholeWhereItWas(open, committed)
                         ? outcome(journal.advance(Step.REVOKE, open, committed.revoke(reason)))

@@ -13,24 +13,23 @@ import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState;
 
 /**
- * Which objects are to come back: those that fulfil all of this.
+ * Selects the objects to recall; all conditions must match.
  *
- * @param bucket empty for all of the namespace
- * @param prefix of their keys
- * @param policy one of whose rules moved them
- * @param rule that moved them
- * @param since the run that moved them was then or later
- * @param before the run that moved them was earlier than that
- * @param tags that they have: each a key, or a key, {@code =} and its value
- * @param staying whether a stay was named. Only then it replaces a longer one, and those that are here already with a stay get it too;
- *        only keys and tags find such
- * @param rollbackTo a version of the policy: only what later ones have moved, and it would keep local
+ * @param bucket empty for the whole namespace
+ * @param policy the policy that moved them
+ * @param rule the rule that moved them
+ * @param since the earliest time of the move, inclusive
+ * @param before the latest time of the move, exclusive
+ * @param tags required tags, each {@code key} or {@code key=value}
+ * @param staying whether a stay was given explicitly. Only then does it replace a longer one and, when selecting by key
+ *     or tag, apply to local objects that have one
+ * @param rollbackTo a policy version; selects what later versions moved and this one would keep local
  */
 public record RecallSelection(NamespaceName namespace, Optional<ContainerEntry> bucket, String prefix,
         Optional<String> policy,
         Optional<String> rule, Optional<Instant> since, Optional<Instant> before, List<String> tags, boolean staying,
         Optional<Long> rollbackTo) {
-    /** A step of a timeline is called after it. */
+    /** A timeline's steps are named after its rule, followed by this text. */
     private static final String TIMELINE_STEP = ", after ";
 
     public RecallSelection {
@@ -57,12 +56,12 @@ public record RecallSelection(NamespaceName namespace, Optional<ContainerEntry> 
         this(namespace, bucket, prefix, policy, rule, since, before, tags, staying, Optional.empty());
     }
 
-    /** Whether it matters what moved an object. */
+    /** Returns whether the selection depends on an object's move history. */
     boolean asksForMoves() {
         return policy.isPresent() || since.isPresent() || before.isPresent();
     }
 
-    /** Whether this is the move of such an object that is in its target now. */
+    /** Returns whether the intent is a committed or released move that matches the selection. */
     boolean isMoved(Intent intent) {
         boolean there = intent.movement() instanceof Movement.Tier
                 && (intent.state() instanceof TransitionState.Committed

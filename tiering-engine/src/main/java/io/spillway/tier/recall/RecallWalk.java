@@ -63,12 +63,12 @@ public final class RecallWalk {
     }
 
     /**
-     * Where a walk stands.
+     * A scan cursor.
      *
-     * @param bucket that it is in, or has left; empty at the beginning
-     * @param container the same bucket
-     * @param within what it has met last there; empty when the bucket is done
-     * @param former whether that is the id of a version that is not current; these come last
+     * @param bucket the current or last bucket; empty at the start
+     * @param container that bucket's reference
+     * @param within the last key or ID seen; empty when the bucket is done
+     * @param former whether the scan has reached noncurrent versions, which come last
      */
     record Position(String bucket, String container, String within, boolean former) {
         static final Position START = new Position("", "", "", false);
@@ -114,7 +114,7 @@ public final class RecallWalk {
                     earlier.stream().map(Policy.PolicyVersion::policy).toArray(Policy[]::new));
             for (Intent intent : page) {
                 if (selection.isMoved(intent)) {
-                    // What a move knows of its object has no tags and no stay, since those may change.
+                    // Look up the object, because an intent does not record its changeable tags and stay.
                     Optional<Candidate> object = candidates
                             .exact(container, intent.generation().key(), intent.generation().version())
                             .filter(found -> selection.isTagged(found.tags()));
@@ -234,7 +234,7 @@ public final class RecallWalk {
         }
     }
 
-    /** Ids of moves begin with their time. */
+    /** Returns the intent ID to start after. IDs begin with their creation time. */
     private static Optional<IntentId> after(RecallSelection selection, Position from) {
         if (!from.within().isEmpty()) {
             return Optional.of(new IntentId(from.within()));

@@ -23,7 +23,7 @@ import io.spillway.tier.move.RecallWriter;
 import io.spillway.tier.recall.RecallWalk.Found;
 import io.spillway.tier.run.PolicyGate;
 
-/** The intents that a job has brought about: its id is their request's. */
+/** Plans, counts and cancels the intents of recall jobs. A job's ID is the request ID of its intents. */
 public final class RequestedRecalls {
     private static final int PAGE = 500;
 
@@ -34,7 +34,7 @@ public final class RequestedRecalls {
     private final InstantSource clock;
     private final Runnable planned;
 
-    /** @param planned told when there is something to drive */
+    /** @param planned wakes the scheduler */
     public RequestedRecalls(RecallRequests requests, Transitions transitions, IntentJournal journal, PolicyGate gate,
             InstantSource clock, Runnable planned) {
         this.requests = requests;
@@ -45,16 +45,16 @@ public final class RequestedRecalls {
         this.planned = planned;
     }
 
-    /** Lets nothing more begin for these jobs; what others have asked for goes on. */
+    /** Sets the jobs whose recalls must not start. */
     void hold(Set<String> jobs) {
         if (gate.hold(jobs)) {
             planned.run();
         }
     }
 
-    /** Asks for objects of one bucket; answers how many were not here at once. */
+    /** Requests the recall of one bucket's objects, and returns how many are not yet local. */
     long ask(RecallJob job, ContainerRef container, List<Found> objects) throws ObjectStoreException {
-        // Before anything moves: otherwise a run between the two would move the object out again.
+        // Set the stay first, or a policy run could move the object out again in between.
         stay(job, container, objects.stream()
                 .filter(found -> job.selection().staying()
                         || found.object().stays().filter(job.stays()::isBefore).isEmpty())
@@ -63,7 +63,7 @@ public final class RequestedRecalls {
         return requests.recall(container, objects.stream().map(Found::object).toList(), cause, job.speed());
     }
 
-    /** Has the scheduler start the planned recalls now, instead of in its next round. */
+    /** Makes the scheduler start the planned recalls now, instead of in its next round. */
     void wakeScheduler() {
         planned.run();
     }
@@ -104,14 +104,14 @@ public final class RequestedRecalls {
         });
     }
 
-    /** Gives up what is on its way for the job; answers how much there was. */
+    /** Abandons the job's open intents, and returns how many there were. */
     long giveUp(RecallJob job) throws ObjectStoreException {
         return sumOverBuckets(job, bucket -> each(job, bucket, intent -> {
             if (intent.state() instanceof Abandonable state
                     && journal.advance(Step.ABANDON, intent,
                             state.abandon(RecallWriter.CANCELLED)) instanceof Transitions.Advance.Advanced
                     && job.stays().equals(Transitions.FOREVER)) {
-                // It remains in its target, where no rule could ever move or delete it.
+                // End the permanent stay, or no rule could ever move or delete the still-tiered object.
                 transitions.stay(intent.container(), List.of(intent.generation()), clock.instant());
             }
         }));

@@ -1,11 +1,11 @@
 package io.spillway.tier.release;
 
 /**
- * What a look at a container's releases came to.
+ * The totals of one release batch.
  *
- * @param revoked copies that failed their second proof and were planned anew
- * @param backups that were sent first
- * @param waiting releases that are due but could not be done now
+ * @param revoked moves that failed their second verification and were planned again
+ * @param backups the backups uploaded first
+ * @param waiting due releases that could not be done now
  */
 public record ReleaseCount(int released, int revoked, int waiting, int backups) {
     static final ReleaseCount NONE = new ReleaseCount(0, 0, 0, 0);

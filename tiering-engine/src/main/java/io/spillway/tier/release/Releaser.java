@@ -40,9 +40,9 @@ import io.spillway.tier.target.Targets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Releases a batch of committed intents of one container and one target, behind one backup. */
+/** Releases a batch of committed moves of one container and target, after one shared metadata backup. */
 public final class Releaser {
-    /** A folder reads each object again for its proof, so that more would only make each slower. */
+    /** A folder target rereads each object to verify it, so more concurrency would not help. */
     private static final int AT_ONCE = 16;
     private static final Logger LOG = LoggerFactory.getLogger(Releaser.class);
 
@@ -75,10 +75,10 @@ public final class Releaser {
     }
 
     /**
-     * Releases what can be released of these intents now.
+     * Releases as many of the intents as possible.
      *
-     * @param due committed intents of one container and one target whose time has come
-     * @param goesOn called whenever some are released, by any thread
+     * @param due due, committed intents of one container and target
+     * @param goesOn called from any thread after each successful release
      */
     public ReleaseCount release(ContainerRef container, String targetName, List<Intent> due, Runnable goesOn) {
         var waiting = new ReleaseCount(0, 0, due.size(), 0);
@@ -87,14 +87,14 @@ public final class Releaser {
             return waiting;
         }
         try {
-            // A target that was taken over from us is not left with our only copy.
+            // Never leave our only copy in a target that another cluster has taken over.
             target.get().ownership().prove();
             Optional<Backup> backup = backups.backUp(container, target.get(), due,
                     retention.backupWeight(container, target.get()));
             if (backup.isPresent()) {
                 retention.protect(container, target.get(), packs(due));
             }
-            // What waits for the next backup is no work of now.
+            // Releases deferred to the next backup do not count as waiting.
             return backup.isEmpty()
                     ? ReleaseCount.NONE
                     : all(target.get(), due, goesOn)
@@ -109,7 +109,7 @@ public final class Releaser {
         }
     }
 
-    /** Many at once: each waits for the target's answer and for the log. */
+    /** Releases packs concurrently, because each waits for the target and the log. */
     private ReleaseCount all(Target target, List<Intent> due, Runnable goesOn) {
         ReleaseCount count = ReleaseCount.NONE;
         boolean far = target.members().stream().allMatch(member -> member.store().line().isPresent());
@@ -130,7 +130,7 @@ public final class Releaser {
                 try {
                     count = count.plus(outcome.get());
                 } catch (InterruptedException e) {
-                    // The engine closes: what has not begun stays for the next start.
+                    // The engine is shutting down. The remaining releases run after the next start.
                     threads.shutdownNow();
                     Thread.currentThread().interrupt();
                     return count.plus(new ReleaseCount(0, 0, due.size(), 0));
@@ -154,12 +154,12 @@ public final class Releaser {
         return packs;
     }
 
-    /** Objects of one pack, which is proven once for all. */
+    /** Releases the objects of one pack with a single verification. */
     private ReleaseCount together(Target target, List<Intent> pack) {
         ReleaseCount count = ReleaseCount.NONE;
         List<Intent> free = new ArrayList<>();
         try {
-            // They moved by one rule, in one run.
+            // One rule moved all objects of the pack, so checking the first is enough.
             boolean mayStay = gate.mayStay(pack.getFirst());
             for (Intent intent : pack) {
                 if (mayStay && gate.stay(intent).isPresent()) {
@@ -206,7 +206,7 @@ public final class Releaser {
         }
     }
 
-    /** Keeps the local bytes, and gives up the copy in the target, since a rule has come to say so. */
+    /** Revokes a move and keeps the local bytes, because a rule now holds or recalls the object. */
     private void keepHere(Intent intent, Committed committed, PolicyGate.Stay stay) throws ObjectStoreException {
         if (stay.until().isPresent()) {
             journal.stay(intent.container(), List.of(intent.generation()), stay.until().get());
@@ -214,7 +214,7 @@ public final class Releaser {
         Advance _ = journal.advance(Step.REVOKE, intent, committed.revoke(stay.reason()));
     }
 
-    /** Releases objects that share a remote object, if that still is what it was when they were committed. */
+    /** Releases the objects of one remote object, if it is unchanged since their commit. */
     private ReleaseCount proven(Target target, List<Intent> pack) throws CloudException, ObjectStoreException {
         Committed committed = (Committed) pack.getFirst().state();
         if (!committed.remote().fingerprint().equals(target.fingerprint())) {
@@ -232,10 +232,10 @@ public final class Releaser {
             alarms.clear(shredded(target));
             Set<IntentId> released = journal.release(pack, again);
             pack.stream().filter(intent -> released.contains(intent.id())).forEach(alarms::clear);
-            // Those that are gone meanwhile are not met again; a backup lacks the others.
+            // The others were either deleted meanwhile, or are not yet in a backup.
             return new ReleaseCount(released.size(), 0, pack.size() - released.size(), 0);
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt e) {
-            // Believed only of a target that proves to be the one that we wrote to.
+            // Trust the failure only after verifying that this is the target we wrote to.
             target.ownership().prove();
             ReleaseCount count = ReleaseCount.NONE;
             if (!target.canRead(committed.remote())) {

@@ -1,7 +1,7 @@
 /**
- * Letting local bytes go, after what a rule keeps and the release grace: a backup of the container's file first, then
- * the policy and the exact remote object asked for again, then one conditional commit. A copy that does not stand up to
- * that goes back to local, loudly. No byte is removed here; the commit leaves that to garbage notes.
+ * Releases local bytes after the rule's keep time and the grace period. It backs up the container, rechecks the policy
+ * and the remote object, and makes one conditional commit. A failed verification revokes the move and raises an alarm.
+ * The commit leaves the actual deletion to garbage collection.
  */
 @NullMarked
 package io.spillway.tier.release;

@@ -25,13 +25,13 @@ import io.spillway.tier.proof.Proofs;
 import io.spillway.tier.target.Target;
 
 /**
- * Downloads backups and compares them with what their target vouches for. Large ones come in concurrent ranges; small ones that
- * are expected are fetched ahead, and their failures wait until they are asked for. For one thread.
+ * Downloads backups and verifies them against the target's checksums. Large ones use concurrent ranges. Expected small
+ * ones are prefetched, and their errors surface when they are requested. Not thread-safe.
  */
 final class BackupDownloads implements AutoCloseable {
-    /** As many as a chain has files. */
+    /** This equals the maximum length of a backup chain. */
     private static final int AHEAD = 16;
-    /** A connection that breaks three times in a row is no accident. */
+    /** Three corrupt downloads in a row indicate real damage. */
     private static final int FETCHES = 3;
 
     private final SequencedMap<Wanted, Target> expected = new LinkedHashMap<>();
@@ -96,7 +96,7 @@ final class BackupDownloads implements AutoCloseable {
         }
     }
 
-    /** A connection that breaks makes a backup look damaged; one that stays damaged is. */
+    /** Downloads and verifies a backup. It retries on corruption, which a broken connection can also cause. */
     static RemoteObject download(Target target, StoredBackups.Entry backup, Path file)
             throws CloudException, IOException {
         for (int tried = 1;; tried++) {

@@ -30,7 +30,7 @@ public final class BackupReader {
     private final Merger merger;
     private final Consumer<UnusableCopy> unusable;
 
-    /** As {@link DirectoryRebuild#merge}. */
+    /** Applies an increment to a full backup; see {@link DirectoryRebuild#merge}. */
     @FunctionalInterface
     public interface Merger {
         void merge(Path full, Path increment) throws UnusableCopyException, IOException;
@@ -53,13 +53,13 @@ public final class BackupReader {
         this.unusable = unusable;
     }
 
-    /** Takes in a copy that was fetched and proven; what it takes it moves away. */
+    /** Receives a verified backup file, and moves it away if it accepts it. */
     @FunctionalInterface
     public interface Taker {
         void take(Path file, RemoteObject backup, Instant made) throws UnusableCopyException, IOException;
     }
 
-    /** The newest copy that can be used. */
+    /** Passes the newest usable backup to the consumer, and returns it. */
     public Optional<StoredBackups.Entry> first(List<StoredBackups.Entry> copies, Taker taker)
             throws RestoreException, CloudException, IOException {
         for (StoredBackups.Entry copy : copies) {
@@ -73,11 +73,11 @@ public final class BackupReader {
 
     enum Result {
         TAKEN, DAMAGED,
-        /** No older copy stands in for this one. */
+        /** The backup's key is missing. An older backup must not be used instead. */
         WITHOUT_KEY
     }
 
-    /** @param copies all of the same file in this target */
+    /** @param copies all backups of the same file in this target */
     Result read(StoredBackups.Entry copy, List<StoredBackups.Entry> copies, Taker taker)
             throws RestoreException, CloudException, IOException {
         Path file = scratch.resolve("copy.sqlite");

@@ -31,7 +31,7 @@ import io.spillway.tier.restore.RestoreReport.UnusableCopy;
 
 /** The backups in all targets that a restore can reach. A failure of the named target ends the restore; any other is left unread. */
 final class BackupSources {
-    /** The owner prunes once for each backup that it makes, and a download seldom takes that long again and again. */
+    /** A few listings suffice: the owner prunes once per backup, and downloads rarely take that long repeatedly. */
     private static final int LISTINGS = 5;
 
     private final String named;
@@ -42,7 +42,11 @@ final class BackupSources {
     private final Map<String, Opened> open = new LinkedHashMap<>();
     private final Map<String, String> unread = new TreeMap<>();
 
-    /** @param copies of every cluster that has a folder there */
+    /**
+     * An open target.
+     *
+     * @param copies its backups, by cluster
+     */
     record Opened(Source source, Owner owner, Map<ClusterId, Copies> copies) {
         String name() {
             return source.target().name();
@@ -93,7 +97,11 @@ final class BackupSources {
         });
     }
 
-    /** @throws CloudException the same, if it is the named target's */
+    /**
+     * Marks a target as unread.
+     *
+     * @throws CloudException the given failure, if this is the target that the operator named
+     */
     void failed(Opened target, CloudException failure) throws CloudException {
         if (target.name().equals(named)) {
             throw failure;
@@ -107,7 +115,7 @@ final class BackupSources {
         unread.put(name, String.valueOf(failure.getMessage()));
     }
 
-    /** The named one first. */
+    /** Returns the open targets, starting with the one that the operator named. */
     List<Opened> all() {
         return List.copyOf(open.values());
     }
@@ -134,7 +142,7 @@ final class BackupSources {
                 .filter(container -> !of(cluster, container).isEmpty()).toList();
     }
 
-    /** One backup, and all of its file in the same target. */
+    /** One backup, with all backups of the same file in its target. */
     record Found(Opened target, StoredBackups.Entry copy, List<StoredBackups.Entry> all) {
         /** This backup and those that it builds on. */
         List<Found> chain() {
@@ -144,8 +152,8 @@ final class BackupSources {
     }
 
     /**
-     * A target of another namespace than the named one has other rows. Backups that are too late come last, the earliest first:
-     * later settings are better than none.
+     * Returns the namespace backups from targets in the named target's namespace. Those after the restore time come
+     * last, oldest first, because later settings are better than none.
      */
     List<Found> ofNamespace(ClusterId cluster) {
         List<Found> found = newestFirst(target -> NamespaceName.of(target.name()).equals(NamespaceName.of(named))
@@ -205,7 +213,7 @@ final class BackupSources {
                 .forEach(link -> downloads.expect(link.target().source().target(), link.copy()));
     }
 
-    /** As {@link #first}, while the owner makes and prunes backups: if one has gone, its folder is listed again. */
+    /** Reads the first usable backup while the owner is still running, listing again if one was pruned. */
     Optional<Found> firstBesideOwner(Supplier<List<Found>> backups, BackupReader.Taker taker,
             Consumer<UnusableCopy> unusable) throws RestoreException, CloudException, IOException {
         for (int listed = 1; listed < LISTINGS && !backups.get().isEmpty(); listed++) {
@@ -221,7 +229,7 @@ final class BackupSources {
         return first(backups.get(), taker, unusable);
     }
 
-    /** Returns whether the backups beside this one have changed. */
+    /** Lists a backup's folder again, and returns whether it has changed. */
     private boolean listAgain(Found backup) throws CloudException {
         String key = backup.copy().ref().key().value();
         try {

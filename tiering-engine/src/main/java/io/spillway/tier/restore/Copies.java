@@ -18,9 +18,9 @@ import io.spillway.tier.backup.BackupName;
 import io.spillway.tier.backup.StoredBackups;
 
 /**
- * The backups that stand in a target, newest first.
+ * One cluster's backups in a target, newest first.
  *
- * @param containers as many as the lost node had, with one or two copies each
+ * @param containers the backups of each container
  */
 public record Copies(List<StoredBackups.Entry> namespace, Map<ContainerRef, List<StoredBackups.Entry>> containers) {
     private static final int PAGE = 1000;
@@ -32,7 +32,7 @@ public record Copies(List<StoredBackups.Entry> namespace, Map<ContainerRef, List
         while (at.isPresent()) {
             Listing page = target.list(BackupKeys.all(cluster), at.get(), PAGE);
             for (Listing.Item item : page.items()) {
-                // A marker hides copies that somebody else removed; where versions are kept they still stand there.
+                // Ignore delete markers: in a versioned target, the backups behind them still exist.
                 Optional<BackupName> name = BackupName.of(item.key());
                 if (item instanceof Listing.Stored stored && name.isPresent()) {
                     StoredBackups.Entry copy = new StoredBackups.Entry(name.get(), stored.ref(), stored.length());
@@ -64,7 +64,7 @@ public record Copies(List<StoredBackups.Entry> namespace, Map<ContainerRef, List
         return namespace.isEmpty() && containers.isEmpty();
     }
 
-    /** The highest term of a node that has made one of them. */
+    /** Returns the highest term among the backups. */
     long newestTerm() {
         long newest = namespace.stream().mapToLong(copy -> copy.name().term()).max().orElse(0);
         for (List<StoredBackups.Entry> copies : containers.values()) {

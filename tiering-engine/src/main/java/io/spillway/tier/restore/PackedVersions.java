@@ -25,7 +25,7 @@ import io.spillway.tier.pack.PackReader;
 import io.spillway.tier.target.RemotePack;
 import io.spillway.tier.target.Target;
 
-/** The object versions that some packs of a target hold, by nothing but the packs' own bytes. All of them are listed in memory. */
+/** An in-memory index of the object versions in a target's packs, built from the packs alone. */
 public final class PackedVersions {
     private final Target target;
     private final Map<Id, Version> versions = new HashMap<>();
@@ -62,10 +62,10 @@ public final class PackedVersions {
     }
 
     /**
-     * Reads the indexes of the packs whose keys begin so.
+     * Reads the indexes of the packs under a prefix.
      *
-     * @param unreadable told of each pack that is skipped
-     * @return whether there was any
+     * @param unreadable receives an error for each skipped pack
+     * @return whether any pack was found
      */
     public boolean scan(String prefix, Consumer<String> unreadable) throws CloudException {
         boolean found = false;
@@ -94,7 +94,7 @@ public final class PackedVersions {
         return packs;
     }
 
-    /** In the order in which they are cheapest to read. */
+    /** Returns the versions in pack order, which is the cheapest to read. */
     public List<Version> all() {
         return versions.values().stream()
                 .sorted(Comparator.comparing((Version version) -> version.first.pack().key().value())

@@ -32,9 +32,8 @@ import io.spillway.tier.restore.RestoreReport.UnusableCopy;
 import io.spillway.tier.target.Target;
 
 /**
- * Restores the directory of a lost node from its targets. Nothing in them is changed but the owner's epoch, and that
- * only when everything is ready, just before the directory is put in its place. For one run and one thread; one that was
- * cut short is run again from the start.
+ * Restores a lost node's metadata from its targets. It changes only their owner epoch, and only just before it installs
+ * the result. An instance serves one run on one thread; an interrupted restore starts over.
  */
 public final class Restore {
     private final Source named;
@@ -46,17 +45,17 @@ public final class Restore {
     private final List<ContainerRef> notBrought = new ArrayList<>();
 
     /**
-     * What becomes of a backup that is not encrypted. Whoever may write to the target can make one, and with it give his
-     * own account the objects of another.
+     * Whether to accept unencrypted backups. Anyone with write access to the target could forge one that gives them
+     * another account's objects.
      */
     public enum PlainBackups {
         TRUSTED, REFUSED
     }
 
-    /** Told before each container's copy is fetched. */
+    /** Is notified before each container's backup is fetched. */
     @FunctionalInterface
     public interface Progress {
-        /** Tells which container comes next, from 1, and of how many. */
+        /** Reports the next container's number, from 1, and the total. */
         void fetching(int container, int of);
     }
 
@@ -79,7 +78,7 @@ public final class Restore {
         Source open() throws CloudException, IOException;
     }
 
-    /** The targets in the namespace's copy that the rebuild has taken last, by name. */
+    /** Lists the targets in the most recently loaded namespace backup, by name. */
     @FunctionalInterface
     public interface KnownTargets {
         Map<String, Opener> list();
@@ -104,9 +103,9 @@ public final class Restore {
     }
 
     /**
-     * Restores into a directory that was begun and to which nothing has been given yet.
+     * Restores into an empty rebuild, and takes over the targets.
      *
-     * @throws RestoreException if there is nothing to restore, or the target has another name in the pointers
+     * @throws RestoreException if there is nothing to restore, or the metadata uses another name for the target
      * @throws CloudException if the named target fails
      */
     public RestoreReport run(DirectoryRebuild rebuild, LostObjects lost)
@@ -130,7 +129,10 @@ public final class Restore {
         return run(rebuild, lost, Optional.of(cluster), Mode.FORMER_OWNER, Instant.MAX);
     }
 
-    /** Restores each bucket's last backup up to a time, while the owner goes on. The targets are only read. */
+    /**
+     * Restores each bucket's last backup up to a time, while the owning cluster keeps running. The targets are only
+     * read.
+     */
     public RestoreReport readOnly(Instant asOf, DirectoryRebuild rebuild, LostObjects lost)
             throws RestoreException, CloudException, IOException {
         return run(rebuild, lost, Optional.empty(), Mode.READ_ONLY, asOf);
@@ -214,7 +216,9 @@ public final class Restore {
                 .toList();
     }
 
-    /** A copy of the namespace lists targets, which may have a newer copy that lists further ones. */
+    /**
+     * Loads the newest namespace backup. It repeats, because each one may list further targets that hold a newer one.
+     */
     private Optional<Found> takeNamespace(BackupSources sources, ClusterId cluster, DirectoryRebuild rebuild, Mode mode)
             throws RestoreException, CloudException, IOException {
         List<StoredBackups.Entry> taken = new ArrayList<>();
@@ -280,7 +284,7 @@ public final class Restore {
     private void inherit(BackupSources sources, ClusterId owner, DirectoryRebuild rebuild)
             throws RestoreException, CloudException, IOException {
         DirectoryRebuild.FormerOwner former = rebuild.formerOwner(owner);
-        // Without it, the rebuild reports each bucket that it takes as uncertain.
+        // Without the namespace backup, the rebuild reports each inherited bucket as uncertain.
         var _ = sources.first(sources.ofNamespace(owner), (file, _, _) -> former.takeNamespace(file), _ -> {});
         // Of two buckets that had one name, the later one is offered first.
         List<ContainerRef> containers = sources.containers(owner).stream()
@@ -336,7 +340,7 @@ public final class Restore {
         return owners;
     }
 
-    /** Pointers name a target by the name that it had; under another they would not find it. */
+    /** Checks that the target has its original name, which the metadata's pointers use. */
     private static void requireName(Target target, Rebuilt rebuilt) throws RestoreException {
         List<Rebuilt.Target> same = rebuilt.targets().stream()
                 .filter(other -> other.fingerprint().equals(target.fingerprint())).toList();

@@ -13,16 +13,15 @@ import io.spillway.cluster.api.restore.Rebuilt;
 import io.spillway.tier.backup.BackupName;
 
 /**
- * What a restore has brought, and what it could not bring.
+ * The result of a restore.
  *
- * @param cluster that the restored node is of
- * @param owner of the target from now on; its epoch shuts the lost node out
- * @param namespace the copy of the namespace that was taken; without one, containers are listed by what their own files
- *        say, and access keys and storage policies of containers are lost
- * @param newest when the newest of the copies that were taken was made; what came later is not known here
- * @param unusable copies that were damaged, each passed over for the next older one
- * @param notBrought containers of which every copy was damaged
- * @param others targets that hold bytes or garbage of these containers, besides this one
+ * @param owner the target's new owner, whose epoch fences the lost node
+ * @param namespace the namespace backup used; without one, containers are listed from their own files, and access keys
+ *     and storage policies are lost
+ * @param newest the time of the newest backup used; later changes are unknown
+ * @param unusable damaged backups, each skipped for an older one
+ * @param notBrought containers whose backups were all damaged
+ * @param others other targets that hold these containers' data or garbage
  */
 public record RestoreReport(ClusterId cluster, Owner owner, Optional<String> namespace, Instant newest,
         List<UnusableCopy> unusable, List<ContainerRef> notBrought, List<Rebuilt.Target> others, Rebuilt rebuilt,
@@ -33,7 +32,7 @@ public record RestoreReport(ClusterId cluster, Owner owner, Optional<String> nam
         others = List.copyOf(others);
     }
 
-    /** A copy from which nothing could be restored. */
+    /** A backup from which nothing could be restored. */
     public record UnusableCopy(String target, String key, String reason, boolean shredded) {}
 
     /**
@@ -49,7 +48,7 @@ public record RestoreReport(ClusterId cluster, Owner owner, Optional<String> nam
     public record Reach(Map<String, Owner> fenced, Map<String, String> unread, Map<String, ClusterId> lost,
             List<ClusterId> formerOwners, Optional<String> plainSettings, List<String> emptied) {}
 
-    /** When the copy of the namespace was made. */
+    /** Returns when the namespace backup was made. */
     public Optional<Instant> settingsAsOf() {
         return namespace.map(CloudKey::new).flatMap(BackupName::of).map(BackupName::made);
     }

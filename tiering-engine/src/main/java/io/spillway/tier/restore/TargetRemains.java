@@ -39,7 +39,7 @@ import io.spillway.tier.target.RemotePack;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
 
-/** Searches all targets for the backups and packs of a lost bucket. */
+/** Searches all targets for the backups and packs of a bucket whose metadata is lost. */
 public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bucket bucket,
         RemoteRemains.Problems problems)
         implements

@@ -1,6 +1,6 @@
 /**
- * Bringing a lost node back from the backups in a target: which copies are taken, and in what order the target is taken
- * over and the node let go. How files are put in order is behind a port of the cluster.
+ * Disaster recovery from the backups in targets: it chooses the backups, and fences the lost node before the restored
+ * one starts. The cluster rebuilds the files, behind a port.
  */
 @NullMarked
 package io.spillway.tier.restore;

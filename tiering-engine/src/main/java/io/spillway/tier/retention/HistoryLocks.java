@@ -31,14 +31,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out {@code protect: { lock: true }}: a bucket's packs, and what a restore needs, are always locked for the policy's history.
- * All locks of a bucket end at one date, which moves on in steps; at each step, those of live packs are extended. A locked backup cannot
- * be pruned, so only one in a while is locked.
+ * Implements {@code protect: { lock: true }}, which keeps a bucket's packs and restore files locked for the policy's
+ * history period. All its locks end on one date, which advances in steps; each step extends the locks of live packs.
+ * Only occasional backups are locked, because those cannot be pruned.
  */
 public final class HistoryLocks {
-    /** About so many locked backups of a bucket stand in the target, and each round lists them. */
+    /** This bounds a bucket's locked backups, which each round must list. */
     private static final int BACKUPS_PER_HISTORY = 168;
-    /** Lets the extension after a step end before any lock is shorter than the history. */
+    /** This margin lets an extension finish before any lock becomes shorter than the history period. */
     private static final Duration LEEWAY = Duration.ofHours(6);
     /** Older packs are left to the background, so that the first round after a start need not ask for every pack. */
     private static final Duration RECENT = Duration.ofHours(1);
@@ -54,7 +54,7 @@ public final class HistoryLocks {
     private final AlarmBook alarms;
     private final InstantSource clock;
     private final TargetLocks locks;
-    /** One for each bucket that locks. */
+    /** The locking progress of each bucket with protection locks. */
     private final Map<Key, Progress> progress = new ConcurrentHashMap<>();
 
     private record Key(ContainerRef container, String fingerprint, String subject) {
@@ -71,7 +71,7 @@ public final class HistoryLocks {
         private final Instant recent = clock.instant().minus(RECENT);
         private Optional<Held> lastPack = Optional.empty();
         private Optional<LockedBackup> backup = Optional.empty();
-        /** Until when all live packs are locked. */
+        /** All live packs are locked until this time. */
         private volatile Instant extended = Instant.MIN;
     }
 
@@ -176,7 +176,7 @@ public final class HistoryLocks {
         Progress known = progress(bucket);
         synchronized (known) {
             Instant until = until(bucket);
-            // Before the packs are read, so that the backup needs none that is not locked.
+            // Read the backup record before the packs, so that every pack it refers to gets locked.
             Optional<Recorded> newest = recorded.recorded(container).stream()
                     .filter(backup -> backup.object().fingerprint().equals(target.fingerprint())).findFirst();
             // The id of the last pack is used again once that pack is gone.
@@ -206,7 +206,7 @@ public final class HistoryLocks {
                 || (!last.get().object().equals(newest) && !last.get().at().plus(interval).isAfter(clock.instant()));
     }
 
-    /** Locks the wanted packs behind an id, and returns the last pack that it has seen. */
+    /** Locks the selected packs after an ID, and returns the last pack seen. */
     private Optional<Held> lockPacks(Bucket bucket, long after, Predicate<Held> wanted, Instant until)
             throws ObjectStoreException, CloudException {
         Target target = bucket.target();

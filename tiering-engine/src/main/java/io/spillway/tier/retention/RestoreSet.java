@@ -33,7 +33,7 @@ final class RestoreSet {
     private final BackupMaker backups;
     private final InstantSource clock;
     private Instant until = Instant.MIN;
-    /** The change of the bucket that a locked backup still has to hold; empty if the last one knows all locked packs. */
+    /** The change sequence that a locked backup must still cover; empty if the last one covers all locked packs. */
     private OptionalLong wanted = OptionalLong.empty();
     private boolean backupsDue;
     private boolean keysDue;
@@ -52,7 +52,7 @@ final class RestoreSet {
         until = retention.isAfter(until) ? retention : until;
     }
 
-    /** Notes that packs were locked, which the bucket knows since this change at the latest. */
+    /** Records that packs were locked, which a backup must cover up to this change sequence. */
     synchronized void require(long change) {
         wanted = OptionalLong.of(Math.max(change, wanted.orElse(change)));
         backupsDue = true;

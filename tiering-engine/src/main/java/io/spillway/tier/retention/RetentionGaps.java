@@ -28,7 +28,7 @@ public final class RetentionGaps {
         List<ContainerEntry> all() throws ObjectStoreException;
     }
 
-    /** @param target or pair of targets */
+    /** A bucket whose retention is not enforced in a target or pair, with the remedy. */
     public record Gap(String bucket, String target, String what, String remedy) {}
 
     private record Cause(String why, String remedy) {}
@@ -40,7 +40,10 @@ public final class RetentionGaps {
         this.buckets = buckets;
     }
 
-    /** Of objects that are in targets now. Asks those targets, and reads the buckets that have objects in one without a lock. */
+    /**
+     * Returns the gaps for objects already in targets. It queries those targets, and scans the buckets that use one
+     * without object lock.
+     */
     public List<Gap> standing() throws ObjectStoreException {
         List<Gap> gaps = new ArrayList<>();
         Map<String, Optional<Cause>> causes = new HashMap<>();
@@ -57,7 +60,7 @@ public final class RetentionGaps {
         return gaps;
     }
 
-    /** Of objects that rules would move from these buckets to these targets, or pairs of targets. */
+    /** Returns the gaps that moving these buckets to these targets or pairs would create. */
     public List<Gap> planned(Set<String> bucketNames, Set<String> targetNames) throws ObjectStoreException {
         List<ContainerEntry> locking = targetNames.isEmpty()
                 ? List.of()
@@ -92,7 +95,10 @@ public final class RetentionGaps {
         CloudRetention.ObjectLockSupport ask(Target target) throws CloudException;
     }
 
-    /** Empty if the target locks, or one of a pair does. Also for a target of the other site, which is that site's to lock. */
+    /**
+     * Returns why a target does not lock objects, or empty if it or one member of its pair does. It is also empty for
+     * the other site's target, which that site locks.
+     */
     private Optional<Cause> cause(String name, Question question) {
         List<Optional<Cause>> causes = targets.find(name).stream().flatMap(target -> target.members().stream())
                 .map(member -> cause(member, question)).toList();

@@ -44,16 +44,16 @@ import org.slf4j.LoggerFactory;
  * packs, and what an earlier release or another leader has moved. A target that refuses to lock raises an alarm, and holds nothing up.
  */
 public final class RetentionKeeper {
-    /** Every so many looks, all buckets are asked whether they have object lock. */
+    /** Once in this many passes, all buckets are checked for object lock. */
     private static final int DISCOVER_EVERY = 20;
-    /** After a walk, a bucket rests so many times as long as the walk took. */
+    /** The pause after a bucket's scan is this many times its duration. */
     private static final int REST = 20;
     private static final int CONTAINERS = 100;
-    /** Versions of a pack are met again and again, so their retentions are gathered for this many packs before any is set. */
+    /** A scan sees each pack many times, so it collects retentions for this many packs before setting any. */
     private static final int GATHERED = 10_000;
     /** Locked backups pile up, so a release must free this many times the size of the backup that it needs. */
     private static final int LOCKED_BACKUP_WEIGHT = 16;
-    /** After so many, the credentials are at fault and not the packs; further requests would only cost money. */
+    /** This many refusals in a row point to the credentials, and further requests would only cost money. */
     private static final int REFUSALS_IN_A_ROW = 20;
     private static final Logger LOG = LoggerFactory.getLogger(RetentionKeeper.class);
 
@@ -68,15 +68,15 @@ public final class RetentionKeeper {
     private final Map<ContainerRef, Bucket> buckets = new ConcurrentHashMap<>();
     private long looks;
 
-    /** What is read of the directory. */
+    /** The metadata that retention reads. */
     public record Directory(Candidates candidates, RemoteObjects objects, ContainerBackups backups,
             FormatLevels levels, Peers peers) {}
 
-    /** What a complete walk has covered, with the horizon of each target. */
+    /** The change sequence, and each target's latest lock date, that the last complete scan covered. */
     private record Walked(long change, Map<String, Instant> targets) {}
 
     private final class Bucket {
-        /** By the target's fingerprint. */
+        /** The restore sets, by target fingerprint. */
         private final Map<String, RestoreSet> sets = new ConcurrentHashMap<>();
         /** The targets that have refused a lock since the last walk began, by name. */
         private final Set<String> refused = ConcurrentHashMap.newKeySet();
@@ -104,7 +104,7 @@ public final class RetentionKeeper {
         return new RetentionGaps(directory.objects(), targets, locks, () -> locking(_ -> true));
     }
 
-    /** A lock cannot be taken back, so none is set while the way back to the previous release is open. */
+    /** Locks are irreversible, so none is set while a downgrade to the previous release is possible. */
     private boolean isEnabled() {
         return directory.levels().current().isAtLeast(FormatLevel.V24);
     }
@@ -224,7 +224,11 @@ public final class RetentionKeeper {
         return lockable;
     }
 
-    /** @param lockable loses the targets that fail */
+    /**
+     * Updates one bucket's locks.
+     *
+     * @param lockable the targets to lock in; failed ones are removed from the list
+     */
     private void look(ContainerRef container, Bucket bucket, List<Target> lockable) throws ObjectStoreException {
         long change = directory.objects().lastChangeIfLocking(container).orElse(0);
         long begun = System.nanoTime();
@@ -247,7 +251,7 @@ public final class RetentionKeeper {
             bucket.walked = walked(change, lockable);
             bucket.restsUntil = System.nanoTime() + REST * (System.nanoTime() - begun);
         } else {
-            // A backup may have come that was waited for.
+            // No scan is due, but an awaited backup may now be ready to lock.
             lockInAll(container, bucket, lockable, Map.of(), change);
         }
     }

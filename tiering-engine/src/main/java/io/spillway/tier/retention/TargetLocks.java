@@ -18,7 +18,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Sets locks in targets, and remembers them so that it need not ask again. The targets themselves are the only durable record. */
 final class TargetLocks {
-    /** An operator who enables object lock on a bucket waits so long at most. */
+    /** Enabling object lock on a target's bucket is noticed within this time. */
     private static final Duration SUPPORT_VALID = Duration.ofMinutes(10);
     /** A target refuses a date that has passed by its own clock. */
     private static final Duration SHORTEST = Duration.ofSeconds(5);
@@ -27,9 +27,9 @@ final class TargetLocks {
     private static final int REMEMBERED = 200_000;
 
     private final InstantSource clock;
-    /** By fingerprint; as many as there are targets. */
+    /** The cached object lock support, by target fingerprint. */
     private final Map<String, Asked> support = new ConcurrentHashMap<>();
-    /** From a 64-bit digest of an object's exact name to the end of its lock, in milliseconds. */
+    /** Maps a 64-bit digest of an object's exact name to the end of its lock, in milliseconds. */
     private final Map<Long, Long> locked = new ConcurrentHashMap<>();
 
     private record Asked(ObjectLockSupport support, Instant at) {}
@@ -38,7 +38,7 @@ final class TargetLocks {
         this.clock = clock;
     }
 
-    /** As it was lately. */
+    /** Returns the target's object lock support, from the cache if it is fresh. */
     ObjectLockSupport support(Target target) throws CloudException {
         Asked known = support.get(target.fingerprint());
         return known != null && known.at().plus(SUPPORT_VALID).isAfter(clock.instant()) ? known.support() : ask(target);
@@ -60,7 +60,7 @@ final class TargetLocks {
     /** The latest date that the target takes. It moves in steps, so that locks are extended once a year and not at each walk. */
     Instant horizon(Target target) {
         long now = clock.instant().getEpochSecond();
-        // A day less, for the target's clock.
+        // Subtract a day to allow for clock skew.
         return target.store().longestLock()
                 .map(longest -> Instant.ofEpochSecond(now - now % STEP.toSeconds()).plus(longest.minusDays(1)))
                 .orElse(Instant.MAX);

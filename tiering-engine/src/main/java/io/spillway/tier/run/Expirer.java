@@ -29,8 +29,8 @@ import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.fact.Facts;
 
 /**
- * Expires what the rules of one run say, page by page; there is nothing to upload, so it needs no intent. Where a rule requires
- * that another site has a copy, that one reads it just before. For one thread.
+ * Applies one run's expiry rules page by page, without intents since nothing is uploaded. If a rule requires a site
+ * replica, that site verifies it just before. Not thread-safe.
  */
 public final class Expirer {
     private final Expiry expiry;
@@ -40,13 +40,17 @@ public final class Expirer {
     private final Consumer<ContainerEntry> braked;
     private final PolicyVersion policy;
     private final Map<By, List<Judged>> page = new LinkedHashMap<>();
-    /** In the bucket at hand. */
+    /** The versions in the current bucket that the deletion brake holds. */
     private long waiting;
     private boolean asked;
-    /** In the bucket at hand, how many wait for a copy, by the rule and the reason. */
+    /** The versions in the current bucket that wait for a site replica, counted by rule and reason. */
     private final Map<String, Long> withoutCopy = new LinkedHashMap<>();
 
-    /** @param site that must have a copy first */
+    /**
+     * An expiry rule.
+     *
+     * @param site the site that must hold a replica first
+     */
     private record By(String rule, Optional<String> site) {}
 
     private record Judged(Candidate version, Facts facts) {
@@ -56,7 +60,7 @@ public final class Expirer {
         }
     }
 
-    /** Told of what becomes of a page. */
+    /** Receives the results of each page. */
     interface Told {
         void expired(String rule, long versions);
 
@@ -65,10 +69,10 @@ public final class Expirer {
     }
 
     /**
-     * @param copies that rules may require
-     * @param newest the version of a policy that is in force
-     * @param time of the directory, which never goes back: nothing expires before its due time by this one
-     * @param braked told of each bucket in which the brake may hold the policy now, or no more
+     * @param copies the site replicas that rules may require
+     * @param newest returns a policy's current version
+     * @param time the directory's monotonic time; nothing expires early by it
+     * @param braked notified of each bucket whose deletion brake may have changed
      */
     public Expirer(Expiry expiry, SiteCopies copies, Function<String, Optional<PolicyVersion>> newest,
             InstantSource time, Consumer<ContainerEntry> braked, PolicyVersion policy) {
@@ -97,10 +101,10 @@ public final class Expirer {
     }
 
     /**
-     * Expires what was added, rule by rule.
+     * Expires the queued versions, rule by rule.
      *
-     * @param goesOn asked while another site reads its copies, which may take long
-     * @return whether nothing of it was left for another run
+     * @param goesOn checked while another site verifies its replicas, which may be slow
+     * @return whether nothing was left for a later run
      */
     boolean expire(ContainerEntry container, BooleanSupplier goesOn, Told told) throws ObjectStoreException {
         if (page.isEmpty()) {
@@ -120,7 +124,7 @@ public final class Expirer {
         return done && waiting == 0;
     }
 
-    /** Answers how many have expired. */
+    /** Expires versions, and returns how many expired. */
     private long expire(ContainerEntry container, By by, Optional<String> keeper, List<Judged> due, Told told)
             throws ObjectStoreException {
         Result result = waiting > 0
@@ -132,7 +136,7 @@ public final class Expirer {
         return result.expired();
     }
 
-    /** As soon as some copies are read, their versions expire: whoever waited for the others would rely on old news. */
+    /** Expires each group as soon as its site replicas are verified, because waiting would make that result stale. */
     private boolean expireCopied(ContainerEntry container, By by, String site, List<Judged> due, BooleanSupplier goesOn,
             Told told) throws ObjectStoreException {
         boolean done = true;
@@ -155,7 +159,7 @@ public final class Expirer {
                             done = false;
                         }
                     }
-                    // Fewer expire if the bucket is sent there again by now, or if they have changed.
+                    // Fewer expire if the versions have changed, or the bucket is being sent to that site again.
                     done &= copied.isEmpty()
                             || expire(container, by, Optional.of(looked.keeper()), copied, told) == copied.size();
                     left = left.subList(looked.copies().size(), left.size());
@@ -172,12 +176,12 @@ public final class Expirer {
         told.withoutCopy(version.version(), version.facts());
     }
 
-    /** Rules of another version may hold what this one expires or stores otherwise; then the next run decides. */
+    /** Returns whether this policy version is still current. A newer one may decide differently, in the next run. */
     boolean isInForce() {
         return newest.apply(policy.policy().name()).filter(version -> version.number() == policy.number()).isPresent();
     }
 
-    /** The run comes to a bucket. What the one before had left over, if it could not be read to its end, is forgotten. */
+    /** Starts a bucket, discarding anything left from a failed one. */
     void enter() {
         page.clear();
         withoutCopy.clear();
@@ -185,7 +189,7 @@ public final class Expirer {
         asked = false;
     }
 
-    /** The run is through with a bucket. Answers what a person should know of it. */
+    /** Ends a bucket, and returns its problems for the operator. */
     List<Problem> leave(ContainerEntry container) {
         if (asked) {
             braked.accept(container);
@@ -202,7 +206,7 @@ public final class Expirer {
         return news;
     }
 
-    /** Until when rules leave an object that a person wanted. */
+    /** Returns whether a user's recall or undelete still exempts the version from rules. */
     static boolean stays(Candidate version, Instant instant) {
         return version.stays().filter(instant::isBefore).isPresent();
     }

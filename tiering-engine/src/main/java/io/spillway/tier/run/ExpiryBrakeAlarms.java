@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An alarm for each policy that the brake holds in a bucket, for as long as it does. After a start, all buckets whose
- * policies expire anything are asked once. From then on only runs can bring more, so only buckets with an alarm are asked.
+ * Keeps an alarm for each policy that the deletion brake holds in a bucket. After startup it checks all buckets with
+ * expiry rules once. Later only runs can add alarms, so it rechecks only buckets that have one.
  */
 public final class ExpiryBrakeAlarms {
     private static final Logger LOG = LoggerFactory.getLogger(ExpiryBrakeAlarms.class);
@@ -57,7 +57,7 @@ public final class ExpiryBrakeAlarms {
                 + container.name() + " --all";
     }
 
-    /** Looks whether the alarms still have their cause, and after a start for those that had one before. */
+    /** Rechecks the active alarms, and restores earlier ones after a restart. */
     public void look() {
         Set<ContainerEntry> asked = new LinkedHashSet<>();
         synchronized (this) {
@@ -68,7 +68,7 @@ public final class ExpiryBrakeAlarms {
                 asked.addAll(expiring());
                 askedAll = true;
             } catch (ObjectStoreException | IllegalStateException e) {
-                LOG.warn("what the brake holds cannot be determined now: {}", e.getMessage());
+                LOG.warn("cannot check the deletion brakes now: {}", e.getMessage());
             }
         }
         asked.forEach(this::look);
@@ -90,7 +90,7 @@ public final class ExpiryBrakeAlarms {
         return found;
     }
 
-    /** Looks at one bucket. */
+    /** Updates the alarms of one bucket. */
     public synchronized void look(ContainerEntry container) {
         Set<Standing> held = new HashSet<>();
         try {
@@ -98,7 +98,7 @@ public final class ExpiryBrakeAlarms {
                     ? expiry.held(container.ref())
                     : List.of();
             for (Held each : found) {
-                // Another version may expire what this one may not.
+                // A brake on an older policy version no longer applies.
                 policies.newest(each.policy()).filter(version -> version.number() == each.version())
                         .ifPresent(version -> {
                             Standing alarm = new Standing(container, each.policy());

@@ -30,9 +30,9 @@ import io.spillway.policy.predicate.Pushdown;
  * walk in key order adds each folder up once, and judges all its objects by the same sums. For one thread.
  */
 public final class FolderFacts {
-    /** So many fit one query. A rule that matches more reads every object. */
+    /** This many prefixes fit one query. A rule that matches more folders reads every object. */
     private static final int MOST_NAMED = 500;
-    /** About 3 MB of heap. */
+    /** A full cache takes about 3 MB of heap. */
     private static final int MOST_SURVEYED = 20_000;
 
     private final Candidates candidates;
@@ -40,7 +40,7 @@ public final class FolderFacts {
     private final List<Integer> depths;
     private final Folder.Query query;
     private final Map<String, Optional<Folder>> known = new HashMap<>();
-    /** What {@link #candidates} has added up, so that the walk need not do it again. */
+    /** Caches the folder totals that {@link #candidates} computed, so that the walk need not recompute them. */
     private final Map<String, Folder> surveyed = new HashMap<>();
 
     public FolderFacts(Candidates candidates, ContainerEntry container, Policy... policies) {
@@ -55,7 +55,10 @@ public final class FolderFacts {
                 recent);
     }
 
-    /** For verdicts at one instant, to which all times within the policy's shortest period are alike. Locks are set as of another instant. */
+    /**
+     * Creates folder facts for verdicts at one instant, for which all times within the policy's shortest period are
+     * equivalent. Locks are set as of another instant.
+     */
     static FolderFacts at(Instant now, Candidates candidates, ContainerEntry container, Policy policy) {
         Optional<Instant> recent = policy.rules().stream().flatMap(rule -> rule.when().leaves())
                 .flatMap(leaf -> leaf instanceof Predicate.NowIs is

@@ -16,10 +16,9 @@ public final class GovernedContainers {
 
     private GovernedContainers() {}
 
-    /** What is done with each container. */
     @FunctionalInterface
     public interface Visit {
-        /** Answers whether the walk goes on. */
+        /** Visits a container, and returns whether to continue. */
         boolean container(ContainerEntry container) throws ObjectStoreException;
     }
 

@@ -19,7 +19,7 @@ import io.spillway.tier.target.Targets;
 
 /** Decides which inline objects may leave the premises in a bucket's backup. */
 public record InlineHolds(PolicyVersions policies, Targets targets, FormatLevels levels, Peers peers, Clock clock) {
-    /** @param encrypted whether the backup is */
+    /** @param encrypted whether the backup is encrypted */
     public InlineObjects of(ContainerEntry bucket, boolean encrypted) throws ObjectStoreException {
         // Every target gets backups of every bucket, and a plain one would put data beyond the reach of shredding.
         if (!levels.current().isAtLeast(FormatLevel.V25)

@@ -25,9 +25,8 @@ import io.spillway.cluster.api.transition.Transitions;
 public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Long> givenUp, long recalled) {
     /** The stored reason of a move that a recall has ended. */
     public static final String RECALLED = TransitionState.Abandoned.RECALLED;
-    /** The beginning of that reason if the move met the recall's stay first. */
+    /** The prefix of the stored reason for a move that a recall's stay has prevented. */
     static final String STAYS = "somebody recalled the object";
-    /** Before anything has been counted. */
     public static final IntentCounts NONE = new IntentCounts(Map.of(), Map.of(), 0);
     private static final int COHORTS = 2000;
 

@@ -14,7 +14,7 @@ import io.spillway.policy.fact.PoolUse;
  * @param overhead bytes on the volumes for each byte of an object, by the default storage policy
  */
 public record LocalPool(Supplier<PoolUse> use, Duration lag, DoubleSupplier overhead) {
-    /** Leaves clients room for the minutes that a release takes. */
+    /** This threshold leaves clients free space for the minutes that a release takes. */
     private static final double NEARLY_FULL = 0.9;
 
     public boolean isNearlyFull() {

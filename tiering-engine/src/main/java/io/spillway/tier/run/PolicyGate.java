@@ -31,8 +31,8 @@ import io.spillway.policy.fact.Facts.Place;
 import io.spillway.tier.target.Targets;
 
 /**
- * Asks the policy again at commit: the version in force must still say the same of the object as it is now, at the later
- * of now and the run's own instant. Before the local bytes go it is asked once more, for a new hold or recall.
+ * Re-evaluates the policy at commit: its current version must still choose the same action, at the later of now and the
+ * run's instant. It checks again before a release, for a new hold or recall.
  */
 public final class PolicyGate {
     private final PolicyVersions versions;
@@ -41,7 +41,7 @@ public final class PolicyGate {
     private final Peers peers;
     private final LocalPool pool;
     private final Clock clock;
-    /** Requests that are paused: as many as people have made and not let go on. */
+    /** The IDs of paused requests. */
     private volatile Set<String> held = Set.of();
 
     public PolicyGate(PolicyVersions versions, Candidates candidates, Targets targets, Peers peers, LocalPool pool,
@@ -61,7 +61,7 @@ public final class PolicyGate {
         Optional<ContainerEntry> container = candidates.container(intents.getFirst().container());
         List<Optional<Candidate>> current = candidates.current(intents.getFirst().container(),
                 intents.stream().map(intent -> intent.generation().key()).toList());
-        // As many as there are rules that have planned these intents: one, for those of a pack.
+        // The policy version for each cause. The intents of a pack share one cause.
         Map<Cause.ByRule, Optional<PolicyVersion>> asked = new HashMap<>();
         Optional<PolicyVersion> holder = container.filter(_ -> intents.getFirst().cause() instanceof Cause.ByRequest)
                 .flatMap(entry -> versions.governing(entry.account().value(), entry.name().value()));
@@ -125,7 +125,10 @@ public final class PolicyGate {
                 : Evaluator.evaluate(version.get(), facts, clock.instant()));
     }
 
-    /** Whether {@link #stay} is worth asking for what moved as this did. Most policies have no rule that keeps anything. */
+    /**
+     * Returns whether {@link #stay} can apply to moves with this cause. Most policies have no rule that keeps objects
+     * local.
+     */
     public boolean mayStay(Intent moved) throws ObjectStoreException {
         peers.awaitRoot();
         return candidates.container(moved.container()).flatMap(entry -> asking(entry, moved.cause())).isPresent();
@@ -165,9 +168,9 @@ public final class PolicyGate {
     }
 
     /**
-     * Lets nothing more begin that these requests have asked for, and what all others have.
+     * Sets the requests whose moves must not start.
      *
-     * @return whether one of them was held until now and is not any more
+     * @return whether a previously paused request was resumed
      */
     public boolean hold(Set<String> requests) {
         Set<String> before = held;
@@ -176,8 +179,8 @@ public final class PolicyGate {
     }
 
     /**
-     * Until when a move may not begin, since its request is held, its policy has a window, or its target a budget; empty if it
-     * may begin now.
+     * Returns the time until which a held request, a policy's window or a target's budget delays a move, or empty if it
+     * may start now.
      */
     public Optional<Instant> waits(Intent intent) {
         if (intent.cause() instanceof Cause.ByRequest(String request, var _) && held.contains(request)) {
@@ -207,7 +210,7 @@ public final class PolicyGate {
                 if (renamed.isPresent()) {
                     return objection(container, intent, cause, renamed, newest, folders);
                 }
-                // What a rule has begun with a current version goes on after another has taken its place, unless it is held.
+                // A move continues after its version has become noncurrent, unless a hold applies.
                 return held(container, former.get(), cause);
             }
         }
@@ -274,7 +277,7 @@ public final class PolicyGate {
 
     private static Verdict verdict(PolicyVersion version, Facts facts,
             Cause.ByRule cause, Instant now) {
-        // A move that makes room is finished, though there may be room again by now.
+        // A move that frees space is completed even if the pressure has ended.
         PolicyVersion asked = new PolicyVersion(version.policy().pressed(Set.of(cause.rule())), version.number());
         return Evaluator.atCommit(asked, facts, now, cause.instant());
     }

@@ -45,18 +45,20 @@ import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
 
 /**
- * One run, for one thread, page by page: what it holds in memory does not grow with what it looks at.
+ * One run of a policy, on one thread. It works page by page, in constant memory.
  *
- * <p>The directory is asked only for objects that a placement rule may match. One that it leaves out is one for which
- * every placement rule is false, and not unknown, since no column is ever missing; it stays, whether a hold matches it or
- * not. So that counts do not depend on how much the directory can decide by itself, an object for which every placement
- * rule is false counts for no rule even when it was looked at.
+ * <p>It queries only objects that a placement rule may match. For the others, every placement rule is false (never
+ * unknown, since no column is missing), so they stay whether or not a hold matches. Such an object counts for no rule
+ * even if it was read, so that counts do not depend on how much the directory can filter.
  */
 public final class PolicyRun {
     private static final int OBJECTS = 500;
-    /** After so long everything is read once more, so that damage in an index hides no object for ever. */
+    /** A periodic full scan ensures that a damaged index cannot hide an object for ever. */
     private static final Duration WHOLE_EVERY = Duration.ofDays(30);
-    /** A review of which nothing came is not kept, so that idle containers cost no write at each run; but a later one is. */
+    /**
+     * A scan that found nothing saves its checkpoint only this often, so that idle containers need no write at each
+     * run.
+     */
     private static final Duration REVIEW_KEPT = Duration.ofHours(1);
 
     private final Candidates candidates;
@@ -74,15 +76,15 @@ public final class PolicyRun {
     private long objects;
     private long passed;
     private long decided;
-    /** Targets as they were found for the page at hand, and whether they are being emptied: as many as there are. */
+    /** The targets looked up for the current page, by name. */
     private final Map<String, Optional<Target>> found = new HashMap<>();
     private final Map<String, Boolean> emptied = new HashMap<>();
-    /** Whether something of the container at hand was not looked at or not planned, so that the next run has to. */
+    /** Whether the current container has unscanned or unplanned work that the next run must revisit. */
     private boolean owing;
     private Optional<Retainer> retainer = Optional.empty();
-    /** Whether rules ask for the locks that this run sets in the container at hand. */
+    /** Whether rules depend on the locks that this run sets in the current container. */
     private boolean ownLocks;
-    /** The container at hand, if it is protected. */
+    /** The current container, if it is protected. */
     private Optional<ContainerRef> withCopies = Optional.empty();
 
     public PolicyRun(Candidates candidates, IntentJournal journal, Targets targets, RunRequest request,
@@ -113,7 +115,7 @@ public final class PolicyRun {
         decided = objects - passed - before.staying();
     }
 
-    /** Looks once at every object that the policy may move. A container that cannot be read is told as a problem and passed over. */
+    /** Evaluates every object that the policy may move. An unreadable container is reported and skipped. */
     public RunReport run() throws ObjectStoreException {
         if (course.only().isPresent()) {
             container(course.only().get());
@@ -134,7 +136,7 @@ public final class PolicyRun {
     }
 
     private RunReport report() {
-        // Objects that came while the run went on may be decided over without having been counted.
+        // Objects written during the run may be decided without having been counted.
         return new RunReport(containers, objects, passed, Math.max(0, objects - passed - decided),
                 rules.values().stream().map(RuleTally::count).toList(),
                 List.copyOf(problems));
@@ -153,7 +155,7 @@ public final class PolicyRun {
             retainer = expirer.retainer(container);
             ownLocks = request.policy().policy().asksForOwnLocks() && candidates.hasObjectLock(container.ref());
             var folders = FolderFacts.at(request.instant(), candidates, container, request.policy().policy());
-            // First, so that what expires now is not judged once more as an old version.
+            // Noncurrent versions go first, so that a version that expires now is not evaluated again as noncurrent.
             if (request.policy().policy().judgesOld(since.isEmpty())) {
                 lookAtOld(container, folders);
             }
@@ -176,7 +178,7 @@ public final class PolicyRun {
         }
     }
 
-    /** Whether what changed since is enough to look at. */
+    /** Returns whether it is enough to scan the changes since this checkpoint. */
     private boolean isGood(Review review) {
         return request.reach() == RunRequest.Reach.CHANGED && !request.policy().policy().needsFullScans()
                 && review.policy().equals(request.policy().policy().name())
@@ -188,7 +190,7 @@ public final class PolicyRun {
         return Duration.between(review.instant(), request.instant()).abs().compareTo(REVIEW_KEPT) < 0;
     }
 
-    /** Plans what is due, and answers how many objects it has looked at. */
+    /** Plans the due actions for current versions, and returns how many it scanned. */
     private long look(ContainerEntry container, FolderFacts folders, Optional<Review> since)
             throws ObjectStoreException {
         Walk walk = walk(container, folders, since);
@@ -210,7 +212,7 @@ public final class PolicyRun {
         return looked;
     }
 
-    /** The versions that are not current, all of them each time: no index tells which of them have come of age. */
+    /** Scans all noncurrent versions, because no index shows which have become due. */
     private void lookAtOld(ContainerEntry container, FolderFacts folders) throws ObjectStoreException {
         PlacedWalk walk = candidates.placed(container.ref());
         Optional<List<Placed>> page = walk.next(OBJECTS);
@@ -230,7 +232,7 @@ public final class PolicyRun {
 
     private void carryOut(ContainerEntry container, List<Wanted> wanted) throws ObjectStoreException {
         if (retainer.isPresent()) {
-            // A lock is a change, after which a version would not take its new storage policy.
+            // Change storage policies first, because locking modifies a version, which would then refuse the change.
             store(container);
             retainer.get().carryOut();
         }
@@ -265,11 +267,11 @@ public final class PolicyRun {
         plan(container.ref(), wanted);
     }
 
-    /** An intent that the run wants, and the count of the rule that wants it. */
+    /** A move to be planned, with the counters of its rule. */
     private record Wanted(Generation generation, Cause cause, Movement movement, RuleTally tally,
             Optional<Instant> fileTime) {}
 
-    /** What the intents of one command have in common. */
+    /** Groups the intents that one command can plan together. */
     private record Way(Cause cause, Movement movement, RuleTally tally) {}
 
     private void plan(ContainerRef container, List<Wanted> page) throws ObjectStoreException {
@@ -337,7 +339,9 @@ public final class PolicyRun {
         };
     }
 
-    /** What a rule brings back stays for the policy's time, noted before it comes, so that no later run sends it out at once. */
+    /**
+     * Sets the policy's minimum stay before recalls start, so that no later run moves the objects out again at once.
+     */
     private void keepHere(ContainerEntry container, List<Wanted> wanted) throws ObjectStoreException {
         Duration minStay = request.policy().policy().minStay();
         List<Generation> back = wanted.stream().filter(one -> one.movement() instanceof Movement.Recall)
@@ -347,10 +351,10 @@ public final class PolicyRun {
         }
     }
 
-    /** Counts the object, and answers what is to be planned for it. */
+    /** Evaluates and counts an object, and returns the move to plan, if any. */
     private Optional<Wanted> object(Facts before, Candidate candidate) {
         retainer.ifPresent(locks -> locks.add(candidate, before, this::tally));
-        // A move that the new lock forbids would be uploaded, and only then given up.
+        // Evaluate with the new lock applied, or a move that it forbids would be uploaded and then abandoned.
         Facts facts = ownLocks ? retainer.orElseThrow().locked(candidate, before) : before;
         Verdict verdict = Evaluator.evaluate(request.policy(), facts, request.instant());
         if (isLeftAlone(verdict, facts)) {
@@ -408,7 +412,7 @@ public final class PolicyRun {
             case Action.Tier tier -> tier(candidate, tier, makesRoom(verdict.rule()));
             case Action.Recall _ -> candidate.tieredTo().map(Movement.Recall::new);
         };
-        // A capacity rule has chosen among the objects that are free now.
+        // A capacity rule does not wait for protection copies, because it selected only objects without an open intent.
         if (movement.isEmpty() || candidate.intended() && (candidate.target().isPresent() || makesRoom(verdict.rule())
                 || !isFreeAfterCopy(candidate.generation()))) {
             return Optional.empty();
@@ -439,8 +443,8 @@ public final class PolicyRun {
     }
 
     /**
-     * Objects without bytes have nothing to move; those in another target make no room here; and a recalled one stays for its
-     * time.
+     * Returns the move, unless the object is empty, already there, or within its stay after a recall. Capacity rules
+     * also skip tiered objects, which free no local space.
      */
     private Optional<Movement> tier(Candidate candidate, Action.Tier tier, boolean makesRoom) {
         if (candidate.generation().length() == 0 || candidate.tieredTo().filter(tier.target()::equals).isPresent()

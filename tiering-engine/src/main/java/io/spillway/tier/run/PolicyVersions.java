@@ -29,7 +29,7 @@ public interface PolicyVersions {
         return false;
     }
 
-    /** What a move to a target costs; empty if nobody has said. */
+    /** Returns the price of a move to a target, if one is configured. */
     default Optional<MovePrice> price(String target) {
         return Optional.empty();
     }

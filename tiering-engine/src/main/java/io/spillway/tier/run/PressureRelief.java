@@ -46,12 +46,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides at the beginning of a run which rules make room, and how cold an object has to be so that just enough go. The run
- * itself then knows nothing of the pool: it gets the rules with that bound.
+ * Decides at the start of a run which capacity rules are active, and the minimum idle time that frees just enough
+ * space. The run gets the rules with that bound, and needs no knowledge of the pool.
  *
- * <p>A rule that has begun to make room goes on until its low mark, also after a restart or on another node. Bytes that are
- * leaving already count as gone. Those that were released a moment ago are known in memory alone, so
- * that the first run after a restart may move that much too many.
+ * <p>A rule stays active until its low watermark, even after a restart or failover. Bytes already being moved count as
+ * freed. Recent releases are tracked only in memory, so the first run after a restart may move that much extra.
  */
 public final class PressureRelief {
     private static final Logger LOG = LoggerFactory.getLogger(PressureRelief.class);
@@ -59,7 +58,7 @@ public final class PressureRelief {
             rule -> List.of(rule));
     private static final int CONTAINERS = 100;
     private static final int OBJECTS = 500;
-    /** Room for a committed object's bytes comes with its release; one that is further off helps nobody now. */
+    /** Space is freed only at release, so releases further away than this do not count. */
     private static final Duration SOON = Duration.ofDays(1);
 
     private final Candidates candidates;
@@ -80,12 +79,11 @@ public final class PressureRelief {
         this.time = time;
     }
 
-    /** Notes that local bytes were let go just now. */
     public synchronized void released(long bytes) {
         Instant now = time.instant();
         forget(now);
         Released last = released.peekLast();
-        // One entry a minute, so that there are as many as the grace has minutes.
+        // Keep one entry per minute, which bounds the queue by the grace period.
         if (last != null && Duration.between(last.at(), now).compareTo(Duration.ofMinutes(1)) < 0) {
             released.removeLast();
             released.add(new Released(last.at(), last.bytes() + bytes));
@@ -94,24 +92,24 @@ public final class PressureRelief {
         }
     }
 
-    /** Bytes that this node has released, and that still take room. */
+    /** Returns the bytes that this node has released but that still occupy disk space. */
     public synchronized long undeleted() {
         forget(time.instant());
         return released.stream().mapToLong(Released::bytes).sum();
     }
 
-    /** Those whose files are deleted by now. */
+    /** Drops the releases whose files have been deleted by now. */
     private void forget(Instant now) {
         released.removeIf(one -> one.at().plus(pool.lag()).isBefore(now));
     }
 
     /**
-     * A run with the rules that make room now.
+     * A run with its active capacity rules.
      *
-     * @param shortfall why they will not reach their low mark
+     * @param shortfall why they cannot reach their low watermark
      */
     public record Pressed(RunRequest request, Optional<String> shortfall) {
-        /** Also where a budget or a target has kept the run from planning what it chose. */
+        /** Returns the shortfall, including moves that a budget or target prevented. */
         public Optional<String> shortfall(RunReport report) {
             Set<String> rules = pressures(request.policy().policy()).keySet();
             return report.problems().stream().map(RunReport.Problem::text).findFirst()
@@ -121,12 +119,11 @@ public final class PressureRelief {
         }
     }
 
-    /** The subject of the alarm about a shortfall. */
     public static String goalOf(String policy) {
         return "goal of policy " + policy;
     }
 
-    /** Whether a rule is between its marks. A bucket's own policy notes that only in its runs. */
+    /** Returns whether a capacity rule is active. For a bucket's own policy, only a run stores that state. */
     public boolean isOn(Policy policy) throws ObjectStoreException {
         Map<String, Pressure> pressures = pressures(policy);
         return !pressures.isEmpty()
@@ -139,7 +136,7 @@ public final class PressureRelief {
         return press(request, releasedElsewhere, texts);
     }
 
-    /** What {@link #apply} would return now. It stores nothing, and keeps no run or release waiting. */
+    /** Returns what {@link #apply} would return now, without storing anything or blocking a run or release. */
     public Pressed preview(RunRequest request, LongSupplier releasedElsewhere) throws ObjectStoreException {
         return press(request, releasedElsewhere, copyOfLatch(request.policy().policy()));
     }
@@ -236,7 +233,7 @@ public final class PressureRelief {
                 try {
                     bytes += leaving(container, now.plus(SOON));
                 } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
-                    LOG.warn("what leaves bucket {} is not counted: {}", container, e.getMessage());
+                    LOG.warn("pending moves of bucket {} cannot be counted: {}", container, e.getMessage());
                 }
             }
             page = transitions.containersWithOpenIntents(Optional.of(page.getLast()), CONTAINERS);
@@ -295,9 +292,9 @@ public final class PressureRelief {
         }
     }
 
-    /** The objects that were not read for longest, as many as it takes to free so many bytes; only their times are kept. */
+    /** Selects the least recently read objects that free the needed bytes, storing only their times. */
     static final class Coldest {
-        /** Beyond it, neighbours in time are taken together, and a few objects more than needed may go. */
+        /** Beyond this limit, adjacent times are merged, so a few extra objects may move. */
         private static final int MOST_TIMES = 10_000;
 
         private final TreeMap<Instant, Long> bytesByStart = new TreeMap<>();
@@ -320,7 +317,7 @@ public final class PressureRelief {
             }
         }
 
-        /** Some of what is needed is freed by others. */
+        /** Reduces the goal by the bytes that other rules free. */
         void spare(long freed) {
             needed -= freed;
             trim();
@@ -351,7 +348,7 @@ public final class PressureRelief {
             bytesByStart.putAll(joined);
         }
 
-        /** Since when the warmest of them was not read; empty if none has to go. */
+        /** Returns when the most recently used selected object became idle; empty if none is selected. */
         Optional<Instant> warmest() {
             return bytesByStart.isEmpty() ? Optional.empty() : Optional.of(bytesByStart.lastKey());
         }

@@ -18,7 +18,7 @@ import io.spillway.tier.target.Targets;
 public record ProtectedBuckets(PolicyVersions policies, Candidates candidates, Targets targets, Peers peers) {
     public record Bucket(ContainerEntry entry, Protection protection, Target target) {}
 
-    /** Those that this node leads. Reads nothing unless a policy has such a protection. */
+    /** Returns the matching protected buckets that this node leads. It reads no metadata unless a policy matches. */
     public List<Bucket> led(Predicate<Protection> wanted) throws ObjectStoreException {
         List<Bucket> found = new ArrayList<>();
         if (policies.inForce().stream().map(version -> version.policy().protect())

@@ -28,10 +28,10 @@ import io.spillway.tier.target.Targets;
 public record RequestedMoves(Candidates candidates, IntentJournal journal, Targets targets,
         PolicyVersions policies) {
 
-    /** The request that stands as the cause of these moves. */
+    /** The request ID stored as the cause of these moves. */
     static final String REQUEST = "storage-class";
     private static final Duration RETRY = Duration.ofSeconds(30);
-    /** A protecting copy can begin, or take a step, between two calls. */
+    /** Planning is retried, because a protection copy can start or advance between two calls. */
     private static final int ATTEMPTS = 3;
 
     /**

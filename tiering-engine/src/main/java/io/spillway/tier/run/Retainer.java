@@ -32,7 +32,7 @@ public final class Retainer {
     private long missed;
     private long conflicts;
 
-    /** @param time the real one: a lock cannot be taken back, so a run as of a future time sets none early */
+    /** @param time the real clock; locks are irreversible, so a run as of a future time sets none early */
     Retainer(Expiry expiry, Policy policy, ContainerEntry container, InstantSource time, BooleanSupplier inForce) {
         this.expiry = expiry;
         this.policy = policy;
@@ -77,7 +77,7 @@ public final class Retainer {
         }, wanted.until());
     }
 
-    /** Locks what was added. */
+    /** Locks the queued versions. */
     void carryOut() throws ObjectStoreException {
         for (Map.Entry<RuleTally, List<Expiry.Retaining>> due : page.entrySet()) {
             OptionalLong locked = lockable && inForce.getAsBoolean()

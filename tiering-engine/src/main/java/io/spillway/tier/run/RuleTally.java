@@ -2,7 +2,7 @@ package io.spillway.tier.run;
 
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 
-/** The counts of one rule while a run goes on; for one thread. */
+/** Accumulates one rule's counts during a run. It is not thread-safe. */
 final class RuleTally {
     private final String rule;
     private long matched;
@@ -16,7 +16,7 @@ final class RuleTally {
         this.rule = rule;
     }
 
-    /** Goes on from what was counted before. */
+    /** Resumes from earlier counts. */
     RuleTally(RunReport.RuleCount before) {
         rule = before.rule();
         matched = before.matched();

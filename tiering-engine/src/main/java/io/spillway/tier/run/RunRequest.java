@@ -7,17 +7,17 @@ import io.spillway.policy.Policy.PolicyVersion;
 /**
  * One run of one policy version.
  *
- * @param instant that decides; it may lie ahead of the clock
+ * @param instant the time at which rules are evaluated, which may be in the future
  */
 public record RunRequest(PolicyVersion policy, Instant instant, Reach reach) {
-    /** What a run looks at. */
+    /** Which objects a run scans. */
     public enum Reach {
         /**
-         * In each container, what was written, changed or came of age since the policy last looked there; everything where
-         * that is not known. The container keeps how far the run has looked.
+         * Scans what was written, changed or became due since the container's checkpoint, or everything if it has none.
+         * It saves a new checkpoint.
          */
         CHANGED,
-        /** Everything. The next run finds no trace of it, since this one had another time or other rules than usual. */
+        /** Scans all objects and saves no checkpoint, because the run's time or rules differ from the usual ones. */
         EVERYTHING
     }
 }

@@ -15,7 +15,7 @@ import io.spillway.tier.journal.IntentJournal;
 /** Lets a node's runs wait for protecting copies. A version has one open intent at most, so its move must follow its copy. */
 public final class RunningCopies {
     private static final Duration POLL = Duration.ofMillis(100);
-    /** For all runs together in each period, since they wait for one another. */
+    /** All runs share this waiting time in each period, because they also wait for one another. */
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final Duration PERIOD = Duration.ofMinutes(5);
 

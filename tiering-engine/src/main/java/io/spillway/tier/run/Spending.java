@@ -26,8 +26,8 @@ import io.spillway.policy.price.Money;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What policies have used of their budgets, a text for each policy. It is kept before moves are planned, so a crash may count
- * moves that never were, and forgets none.
+ * Tracks each policy's budget usage in one state row. Usage is saved before moves are planned, so a crash may overcount
+ * but never undercounts.
  */
 public final class Spending {
     private static final RowCodec<List<StoredUse>> ROWS = RowLayout.POLICY_BUDGET.ofLines(
@@ -51,31 +51,31 @@ public final class Spending {
         this.time = time;
     }
 
-    /** What one run may move. */
+    /** Limits how much one policy run may move. */
     public interface Allowance {
-        /** For a policy without a budget. */
+        /** The allowance of a policy without a budget. */
         Allowance ALL = (_, _, _) -> Optional.empty();
 
         /**
-         * Takes a move out of the budget, if it fits.
+         * Charges a move to the budget if it fits.
          *
-         * @param needed whether it is made in any case: what makes room on full disks waits for no budget
-         * @return why it has to wait; empty if it may go
+         * @param needed whether it frees space on full disks, and so ignores the limit
+         * @return why it must wait; empty if it may proceed
          */
         Optional<Problem> take(String target, long bytes, boolean needed);
 
-        /** Keeps what was taken; called before it is planned. */
+        /** Saves the charges. Call it before planning the moves. */
         default void keep() throws ObjectStoreException {}
     }
 
     /**
-     * Why moves wait.
+     * Why moves are blocked.
      *
-     * @param until empty if somebody has to do something first
+     * @param until when they resume; empty if an operator must act
      */
     public record Waits(String reason, Optional<Instant> until) {}
 
-    /** The targets that get nothing from a policy, since nobody knows what a move costs in the money of its budget. */
+    /** Returns a message for each target that is blocked because it has no price in the budget's currency. */
     public List<String> unpriced(Policy policy) {
         return policy.budget().limits().stream().filter(limit -> limit.currency().isPresent())
                 .flatMap(limit -> policy.rules().stream().map(Rule::then).filter(Action.Tier.class::isInstance)
@@ -97,12 +97,12 @@ public final class Spending {
                 .map(price -> price.of(bytes)).filter(Money::complete);
     }
 
-    /** What a run of the policy may move now. */
+    /** Returns the budget available to a run of the policy now. */
     public Allowance allowance(Policy policy) throws ObjectStoreException {
         return policy.budget().limits().isEmpty() ? Allowance.ALL : new Counted(policy, used(policy, time.instant()));
     }
 
-    /** Whether something of the policy waits, because it did not fit into the budget of this day or month. */
+    /** Returns why the policy's moves are blocked by its budget, if they are. */
     public Optional<Waits> waits(Policy policy) throws ObjectStoreException {
         List<String> unpriced = unpriced(policy);
         if (!unpriced.isEmpty()) {
@@ -114,7 +114,7 @@ public final class Spending {
                         .map(used -> new Waits(used.reason(), Optional.of(used.until)));
     }
 
-    /** What is used of each limit in the period of an instant. */
+    /** Returns the usage of each budget limit in the period that contains the instant. */
     public Map<Limit, Double> spent(Policy policy, Instant instant) {
         return used(policy, instant).stream().collect(Collectors.toMap(used -> used.limit, used -> used.amount));
     }
@@ -133,7 +133,7 @@ public final class Spending {
         return all;
     }
 
-    /** One limit in its period that goes on now. */
+    /** The usage of one limit in its current period. */
     private static final class Used {
         private final Limit limit;
         private final Window key;

@@ -16,8 +16,8 @@ import io.spillway.policy.Rule.Action;
 import io.spillway.tier.journal.IntentJournal;
 
 /**
- * Gives versions the storage policies that the rules of one run want, page by page. Nothing is sent anywhere, so this needs no
- * intent, no window and no budget: whoever looks after the copies here brings the bytes in line later. For one thread.
+ * Applies one run's storage policy changes, page by page. Nothing is uploaded, so they need no intent, window or
+ * budget; the cluster converts the chunks later. Not thread-safe.
  */
 final class StoragePolicyChanges {
     private final IntentJournal journal;
@@ -26,13 +26,13 @@ final class StoragePolicyChanges {
 
     private record By(String rule, StoragePolicyName storagePolicy) {}
 
-    /** @param inForce whether the policy of the run still is: rules of a newer version may hold these objects */
+    /** @param inForce whether the run's policy version is still current; a newer one may hold these objects */
     StoragePolicyChanges(IntentJournal journal, BooleanSupplier inForce) {
         this.journal = journal;
         this.inForce = inForce;
     }
 
-    /** Whether there is something to change. What somebody recalled is left as it is for its time. */
+    /** Returns whether the version needs a change. A recalled version is exempt during its stay. */
     static boolean isDue(Candidate version, Action.Store then, Instant instant) {
         return version.storagePolicy().filter(has -> !has.value().equals(then.storagePolicy())).isPresent()
                 && !Expirer.stays(version, instant);
@@ -44,10 +44,10 @@ final class StoragePolicyChanges {
     }
 
     /**
-     * Changes what was added.
+     * Applies the queued changes.
      *
-     * @param told how many versions a rule has changed
-     * @return whether nothing of it was left for another run
+     * @param told receives each rule's number of changed versions
+     * @return whether nothing was left for a later run
      */
     boolean carryOut(ContainerRef container, ObjLongConsumer<String> told) throws ObjectStoreException {
         boolean done = page.isEmpty() || inForce.getAsBoolean();
@@ -61,7 +61,7 @@ final class StoragePolicyChanges {
         return done;
     }
 
-    /** The run comes to a bucket. What the one before had left over, if it could not be read to its end, is forgotten. */
+    /** Starts a bucket, discarding anything left from a failed one. */
     void enter() {
         page.clear();
     }

@@ -7,21 +7,20 @@ import java.util.function.LongSupplier;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 /**
- * The number of concurrent moves on one route: as many as its line asks for. Without a line, it grows by one while
- * throughput rises. A target that hangs
- * blocks only its own slots.
+ * Limits the concurrent moves on one route to what its network line needs. Without a line, the limit grows by one while
+ * throughput rises. A target that hangs blocks only its own slots.
  */
 final class ConcurrencyLimit {
-    /** That many have never been too many. */
+    /** This concurrency is safe for any target. */
     static final int FIRST = 4;
-    /** Where all slots are taken and nothing has ended for so long, nobody waits. */
+    /** After this long without progress, callers stop waiting for a slot. */
     static final Duration HANGS = Duration.ofSeconds(10);
-    /** One more slot is worth it if so much more arrives. */
+    /** An added slot is kept if throughput grows by this factor. */
     private static final double WORTH = 1.05;
-    /** What is compared is counted for at least so long, and over several moves of each slot. */
+    /** Throughput is measured for at least this long, and over several moves per slot. */
     private static final Duration COUNTED = Duration.ofSeconds(10);
     private static final int MOVES = 4;
-    /** The line, or what goes over it, may have changed by then. */
+    /** The limit is probed again after this time, because the network or load may have changed. */
     private static final Duration SETTLED = Duration.ofMinutes(10);
 
     private final int most;
@@ -34,7 +33,7 @@ final class ConcurrencyLimit {
     private int taken;
     @GuardedBy("this")
     private long changed;
-    /** Since the count began: when, how much arrived in how many moves, and whether anybody missed a slot. */
+    /** When the current measurement began. The next three fields hold its totals. */
     @GuardedBy("this")
     private long begun;
     @GuardedBy("this")
@@ -43,13 +42,13 @@ final class ConcurrencyLimit {
     private int ended;
     @GuardedBy("this")
     private boolean missed;
-    /** It stood still, and nothing has arrived since: nobody waits for it. */
+    /** Whether the route has stalled and made no progress since. */
     @GuardedBy("this")
     private boolean hung;
-    /** Somebody went on without waiting any longer, and wants to know when something arrives. */
+    /** Whether a caller gave up waiting, and must be woken after the next progress. */
     @GuardedBy("this")
     private boolean passedOver;
-    /** How much arrived in a nanosecond before the last slot was added. */
+    /** The bytes per nanosecond before the last slot was added. */
     @GuardedBy("this")
     private double before;
     @GuardedBy("this")
@@ -57,7 +56,7 @@ final class ConcurrencyLimit {
     @GuardedBy("this")
     private long settled;
 
-    /** @param nanos the clock that only goes on */
+    /** @param nanos a monotonic clock */
     ConcurrencyLimit(int most, LongSupplier nanos) {
         this.most = most;
         this.nanos = nanos;
@@ -67,7 +66,7 @@ final class ConcurrencyLimit {
         this.settled = changed;
     }
 
-    /** Waits for a slot. Answers false if there was none within the limit, or the target hangs. */
+    /** Waits for a slot. Returns false on a timeout, or if the route has stalled. */
     synchronized boolean take(Duration limit) throws InterruptedException {
         long end = nanos.getAsLong() + limit.toNanos();
         while (taken >= count()) {
@@ -85,7 +84,7 @@ final class ConcurrencyLimit {
         return true;
     }
 
-    /** Waits until none is taken. Answers false if the target hangs. */
+    /** Waits until all slots are free. Returns false if the route has stalled. */
     synchronized boolean awaitEnd() throws InterruptedException {
         while (taken > 0) {
             if (standStill()) {
@@ -103,27 +102,25 @@ final class ConcurrencyLimit {
         return hung ? 0 : HANGS.toNanos() - (nanos.getAsLong() - changed);
     }
 
-    /** Part of what is under way is done. */
     synchronized void goesOn() {
         changed = nanos.getAsLong();
         hung = false;
     }
 
-    /** Whether all are taken by moves that do not end. */
     synchronized boolean hang() {
         return taken >= count() && standStill();
     }
 
-    /** Whether there are moves, and none has begun or ended for a while, or none has arrived since that was so. */
+    /** Returns whether running moves have made no progress within the stall timeout. */
     synchronized boolean standStill() {
         return taken > 0 && untilStandStill() <= 0;
     }
 
     /**
-     * Gives a slot back.
+     * Releases a slot.
      *
-     * @param work that is done; 0 if nothing came of it
-     * @return whether somebody went on without a slot, and the target does not hang
+     * @param work the amount completed; 0 after a failure
+     * @return whether a caller that gave up waiting should be woken
      */
     synchronized boolean give(long work) {
         taken--;
@@ -163,7 +160,7 @@ final class ConcurrencyLimit {
         }
     }
 
-    /** Waits until none is taken; answers false if that did not come within the limit. */
+    /** Waits until all slots are free. Returns false on a timeout. */
     synchronized boolean awaitNone(Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
         while (taken > 0) {
@@ -176,12 +173,11 @@ final class ConcurrencyLimit {
         return true;
     }
 
-    /** How many there are now. */
     synchronized int count() {
         return forLine > 0 ? Math.min(most, forLine) : slots;
     }
 
-    /** @param moves that fill the line; 0 if there is none to follow */
+    /** @param moves the concurrency that fills the network line; 0 if there is no line */
     synchronized void follow(int moves) {
         forLine = moves;
     }

@@ -13,40 +13,36 @@ import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Movement;
 
 /**
- * Containers in which all open work waits: for a window, a budget, or the time of a release. That may be millions of intents, too many
- * to be read in every round. So such a container is read again when the first of them need not wait any more, or when something new was
- * planned there. For one thread at a time.
+ * Tracks containers whose open intents all wait for a window, a budget or a release time. There may be millions, too
+ * many to read every round, so such a container is rescanned only when one becomes ready or new work is planned. Not
+ * thread-safe.
  */
 public final class IdleContainers {
-    /** When there are so many, the others are read in every round, until one of these has work or is gone. */
+    /** Idle containers beyond this number are scanned in every round. */
     public static final int MOST = 10_000;
 
     private final ToLongFunction<ContainerRef> plans;
     private final InstantSource time;
-    /** Of containers without work. */
+    /** The last scan of each idle container. */
     private final Map<ContainerRef, Look> looks = new HashMap<>();
 
-    /**
-     * Begins with none.
-     *
-     * @param plans how often something was planned in a container
-     */
+    /** @param plans returns a container's count of planning calls */
     public IdleContainers(ToLongFunction<ContainerRef> plans, InstantSource time) {
         this.plans = plans;
         this.time = time;
     }
 
-    /** What one rule or request moves in one way waits for the same. */
+    /** Intents with the same cause and movement wait for the same condition. */
     private record Way(Cause cause, Movement movement) {}
 
-    /** What was found at the last look, which may take several scans. */
+    /** The result of one pass over a container, which may span several scans. */
     private static final class Look {
         private final long plans;
-        /** One for all of its way: as many as there are runs of rules that have planned something here. */
+        /** One representative waiting intent per group. */
         private final Map<Way, Intent> waiting = new HashMap<>();
         private Instant release = Instant.MAX;
         private boolean whole;
-        /** Whether the container was met since the last round ended; it is not when all its work is done. */
+        /** Whether this round has seen the container; it is not seen once all its intents are closed. */
         private boolean met = true;
 
         Look(long plans) {
@@ -54,7 +50,7 @@ public final class IdleContainers {
         }
     }
 
-    /** Whether everything there waits as it did at the last look. */
+    /** Returns whether the container is still idle. */
     public boolean contains(ContainerRef container, Predicate<Intent> waits) {
         Look look = looks.get(container);
         if (look == null) {
@@ -65,7 +61,7 @@ public final class IdleContainers {
                 && time.instant().isBefore(look.release) && look.waiting.values().stream().allMatch(waits);
     }
 
-    /** All intents of the container are met from now on. */
+    /** Records that a scan of the container starts at its first intent. */
     public void lookBegins(ContainerRef container) {
         looks.remove(container);
         if (looks.size() < MOST) {
@@ -87,7 +83,7 @@ public final class IdleContainers {
         }
     }
 
-    /** There is something to do, now or in any round. */
+    /** Records that the container has runnable work. */
     public void works(ContainerRef container) {
         looks.remove(container);
     }
@@ -99,7 +95,7 @@ public final class IdleContainers {
         }
     }
 
-    /** All containers with open work were met. */
+    /** Drops the containers that this round has not seen. */
     public void roundEnds() {
         looks.values().removeIf(look -> !look.met);
         looks.values().forEach(look -> look.met = false);

@@ -27,9 +27,9 @@ import org.slf4j.LoggerFactory;
 
 /** One scan of open intents: starts the moves that can run, releases what is due, and counts what remains. */
 final class IntentScan implements OpenIntents.Visitor {
-    /** Releases of one container that are looked at together, and the rest of a pack. */
+    /** A release batch has this many intents, plus the rest of its last pack. */
     private static final int BATCH = 4096;
-    /** A window that closes, or a budget that is used up, counts after this. */
+    /** A closed window or exhausted budget is noticed within this time. */
     private static final Duration ASKED_AGAIN = Duration.ofMillis(50);
     private static final Logger LOG = LoggerFactory.getLogger(IntentScan.class);
 
@@ -44,7 +44,7 @@ final class IntentScan implements OpenIntents.Visitor {
     private final long endNanos;
     private final Predicate<Intent> awaited;
     private final Map<ReleaseGroup, List<Intent>> due = new HashMap<>();
-    /** What a rule has planned for one target waits together: thousands of intents one after the other. */
+    /** The last decision is cached, because thousands of consecutive intents share a rule and target. */
     private @Nullable Waiting waiting;
     private long moving;
     private long unreadable;
@@ -53,16 +53,16 @@ final class IntentScan implements OpenIntents.Visitor {
     /** Releases out of one target, grouped by whether the caller waits for them. */
     private record ReleaseGroup(String target, boolean awaited) {}
 
-    /** Whether such intents wait, as it was a moment ago. */
+    /** A cached decision on whether intents of one cause and movement must wait. */
     private record Waiting(Cause cause, Movement movement, boolean waits, long since) {}
 
     /**
      * Prepares a scan.
      *
-     * @param awaited whether an intent counts that is left
-     * @param paused targets whose emptying is paused
-     * @param dueAt a release is done when it is due at the instant that this says for its cause
-     * @param limit after which the scan begins nothing more, so that others get their turn
+     * @param awaited selects the intents that count as remaining work
+     * @param paused the targets whose evacuation is paused
+     * @param dueAt gives the time at which a cause's releases are judged
+     * @param limit how long the scan may start new work
      */
     IntentScan(MoveWorkers workers, MoveBatcher batcher, ReleaseWorkers releases, PolicyGate gate, IdleContainers idle,
             PendingRestores restores, Set<String> paused, Function<Cause, Instant> dueAt, Predicate<Intent> awaited,
@@ -79,19 +79,18 @@ final class IntentScan implements OpenIntents.Visitor {
         this.endNanos = System.nanoTime() + limit.toNanos();
     }
 
-    /** What was left to do when the scan came by; what it started may be over since. */
+    /** Returns the unfinished work that the scan saw; some may have finished since. */
     Left left() {
         return new Left(moving, released, unreadable);
     }
 
     /**
-     * What a scan met.
+     * The unfinished work that a scan saw.
      *
-     * @param moving intents that are to be driven
-     * @param unreadable containers whose intents could not be read
+     * @param moving the number of runnable intents
+     * @param unreadable the number of unreadable containers
      */
     record Left(long moving, ReleaseCount releases, long unreadable) {
-        /** Whether a scan like this found nothing that it or a later one still has to do. */
         boolean nothing() {
             return moving == 0 && releases.waiting() == 0 && releases.revoked() == 0 && unreadable == 0;
         }
@@ -124,7 +123,7 @@ final class IntentScan implements OpenIntents.Visitor {
                 }
             }
             case TransitionState.Planned _,TransitionState.Uploading _,TransitionState.Uploaded _,TransitionState.Verified _,TransitionState.Fetching _,TransitionState.Fetched _ -> {
-                // What waits for its window is no work of now: it is met again by a later scan.
+                // An intent that waits for its window is not counted. A later scan finds it again.
                 if (waits(intent)) {
                     return;
                 }
@@ -216,7 +215,7 @@ final class IntentScan implements OpenIntents.Visitor {
     private void release(Intent intent, Committed committed) throws InterruptedException {
         ReleaseGroup group = new ReleaseGroup(committed.remote().target(), awaited.test(intent));
         List<Intent> intents = due.computeIfAbsent(group, _ -> new ArrayList<>());
-        // Not in the middle of a pack, which would be proven and released twice.
+        // Never split a pack between batches, or it would be verified twice.
         if (intents.size() >= BATCH && !((Committed) intents.getLast().state()).remote().equals(committed.remote())) {
             release(intent.container(), group, intents);
             intents.clear();

@@ -7,7 +7,7 @@ import io.spillway.tier.journal.BucketEpochs;
 
 /** Whether this node is the one that runs the engine, and under which epoch. */
 public interface Leadership extends BucketEpochs {
-    /** Whether it is this one. */
+    /** Returns whether this node is the leader. */
     boolean isOurs();
 
     /** With several metadata groups, {@link #isOurs} is about the root, and each group's leader works on its buckets. */
@@ -15,7 +15,7 @@ public interface Leadership extends BucketEpochs {
         return Peers.NONE;
     }
 
-    /** Where people find this node among the others; empty if it is alone. */
+    /** Returns this node's name for messages; empty on a single node. */
     default Optional<String> place() {
         return Optional.empty();
     }

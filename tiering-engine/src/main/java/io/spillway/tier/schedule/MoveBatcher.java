@@ -18,22 +18,20 @@ import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.tier.move.PackLimits;
 
 /**
- * Gathers planned moves of small objects of one bucket into packs, and their recalls into requests. What one rule moves in one
- * run lies together in the order of its keys, and old objects apart from young ones, since they will probably die together.
+ * Groups one bucket's small-object moves into packs, and its recalls into requests. A pack holds one rule's objects
+ * from one run, in key order and of similar age, because those tend to be deleted together.
  */
 final class MoveBatcher {
     private final Function<String, PackLimits> limits;
     private final Predicate<String> packed;
-    /** As many as there are targets. */
+    /** The cached pack limits, by target. */
     private final Map<String, PackLimits> packs = new HashMap<>();
     private final Map<String, Boolean> known = new HashMap<>();
     private final Map<BatchKey, Batch> open = new LinkedHashMap<>();
 
     /**
-     * Begins with none.
-     *
-     * @param limits of packs to or from a target
-     * @param packed whether small objects travel together to it
+     * @param limits returns a target's pack limits
+     * @param packed whether a target uses packs
      */
     MoveBatcher(Function<String, PackLimits> limits, Predicate<String> packed) {
         this.limits = limits;
@@ -61,7 +59,7 @@ final class MoveBatcher {
         }
     }
 
-    /** Takes an intent in. Answers a batch that can go: this intent alone, or others before it that filled a pack. */
+    /** Adds an intent, and returns a batch that is ready: this intent alone, or a pack that is now full. */
     Optional<List<Intent>> add(Intent intent) {
         long length = intent.generation().length();
         PackLimits most = packs.computeIfAbsent(switch (intent.movement()) {
@@ -90,7 +88,7 @@ final class MoveBatcher {
     private Optional<BatchKey> key(Intent intent) {
         return switch (intent.movement()) {
             case Movement.Tier tier when known.computeIfAbsent(tier.target(), packed::test) ->
-                // What comes from another target lies there side by side already.
+                // Objects from another target are already grouped, so their age is ignored.
                 Optional.of(new BatchKey(Optional.of(intent.cause()), tier, tier.from().isPresent() ? 0 : age(intent)));
             case Movement.Tier _ -> Optional.empty();
             case Movement.Recall recall -> Optional.of(new BatchKey(Optional.empty(), recall, 0));
@@ -102,7 +100,7 @@ final class MoveBatcher {
                 + AgeClass.fromIntentId(intent.id());
     }
 
-    /** What is left, in packs that are not full. There, neighbouring ages travel together: each pack costs requests. */
+    /** Returns the partial batches. It merges adjacent age classes, because each pack costs requests. */
     List<List<Intent>> rest() {
         List<List<Intent>> rest = new ArrayList<>();
         Map<BatchKey, Batch> joined = new HashMap<>();

@@ -26,35 +26,37 @@ import org.slf4j.LoggerFactory;
 final class MoveWorkers {
     private static final Logger LOG = LoggerFactory.getLogger(MoveWorkers.class);
 
-    /** For work, each request counts as so many bytes too. */
+    /** Throughput measurement counts each request as this many extra bytes. */
     private static final long REQUEST = 64 << 10;
-    /** After a target was passed over, the others go on for so long. */
+    /** After a stalled target is skipped, the others get this long before the round restarts. */
     private static final Duration TURN = Duration.ofMinutes(1);
 
     private final int most;
-    /** As many as there are ways that open intents take. */
     private final Map<Way, ConcurrencyLimit> slots = new ConcurrentHashMap<>();
     private volatile boolean passedOver;
-    /** When the first drive began after that. */
+    /** When the first batch started after a target was skipped. */
     private volatile OptionalLong others = OptionalLong.empty();
     private final Set<IntentId> running = ConcurrentHashMap.newKeySet();
-    /** What ran when the scan began. It may end after the scan has read its rows. Other intents are met once in a scan. */
+    /** The intents that were running when the scan began, whose rows it may read in a stale state. */
     private volatile Set<IntentId> earlier = Set.of();
     private final ToIntFunction<List<Intent>> toFillLine;
-    /** Has a permit if the last running batch has arrived since somebody waited. */
+    /** Holds a permit once the last running batch has completed. */
     private final Semaphore drained = new Semaphore(0);
     private final Drive drive;
     private final Runnable wake;
     private final Executor movers;
 
-    /** Moves objects that go the same way, and blocks meanwhile. */
+    /** Moves one batch, blocking until it ends. */
     @FunctionalInterface
     interface Drive {
-        /** @param partDone to be run after each part, so that many small ones are not taken for a target that hangs */
+        /** @param partDone called after each part, so that a long batch is not mistaken for a stall */
         Progress drive(List<Intent> batch, Runnable partDone);
     }
 
-    /** From one place to another, each a target or, if empty, the local volumes. Either may hang. Copies of new writes wait for no bulk work. */
+    /**
+     * A source and a destination, each a target or, if empty, the local volumes. Either may hang. Protection copies get
+     * separate routes, so that they never wait for bulk work.
+     */
     private record Way(Optional<String> from, Optional<String> to, boolean protects) {
         static Way of(Intent intent) {
             return switch (intent.movement()) {
@@ -66,8 +68,8 @@ final class MoveWorkers {
     }
 
     /**
-     * @param most at one time on each way
-     * @param wake called when there is a slot for what was passed over
+     * @param most the maximum concurrent batches per route
+     * @param wake called when a skipped route has a free slot
      */
     MoveWorkers(int most, Executor movers, ToIntFunction<List<Intent>> toFillLine, Drive drive, Runnable wake) {
         this.toFillLine = toFillLine;
@@ -77,23 +79,22 @@ final class MoveWorkers {
         this.wake = wake;
     }
 
-    /** A round over all open intents begins. */
     void roundBegins() {
         passedOver = false;
         others = OptionalLong.empty();
     }
 
-    /** Whether the round had better begin anew: a target was passed over, may have slots again, and others had their turn. */
+    /** Returns whether the round should restart to retry a skipped target, now that the others have had their time. */
     boolean roundIsOver() {
         return others.isPresent() && System.nanoTime() - others.getAsLong() >= TURN.toNanos();
     }
 
-    /** A scan over the open intents begins; it has read none of them yet. */
+    /** Must be called before a scan reads any intent. */
     void scanBegins() {
         earlier = Set.copyOf(running);
     }
 
-    /** Starts a drive if there is a slot before the limit is over, of those intents that are not being driven, nor were when the scan began. */
+    /** Starts a batch if a slot frees up in time, leaving out intents that are running or were when the scan began. */
     void start(List<Intent> batch, Duration limit) throws InterruptedException {
         if (batch.stream().allMatch(intent -> running.contains(intent.id()) || earlier.contains(intent.id()))) {
             return;
@@ -117,18 +118,18 @@ final class MoveWorkers {
         movers.execute(() -> run(free, target));
     }
 
-    /** Whether nothing has moved for a while on some way, though drives are under way there. */
+    /** Returns whether any route has stalled. */
     boolean standStill() {
         return slots.values().stream().anyMatch(ConcurrencyLimit::standStill);
     }
 
-    /** Whether nothing has moved for a while on the way that an intent takes, though drives are under way there. */
+    /** Returns whether the intent's route has stalled. */
     boolean standStill(Intent intent) {
         ConcurrencyLimit way = slots.get(Way.of(intent));
         return way != null && way.standStill();
     }
 
-    /** Waits until nothing runs, or the limit is over; no drive may be started meanwhile. */
+    /** Waits until no batch runs, or the timeout ends. None may be started meanwhile. */
     boolean awaitQuiet(Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
         for (ConcurrencyLimit target : slots.values()) {
@@ -139,7 +140,7 @@ final class MoveWorkers {
         return true;
     }
 
-    /** Pauses, but returns true as soon as all that was running has arrived. */
+    /** Sleeps, but returns true as soon as all running batches have completed. */
     boolean awaitArrival(Duration pause) throws InterruptedException {
         return drained.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
     }

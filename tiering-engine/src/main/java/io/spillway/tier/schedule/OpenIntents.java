@@ -29,12 +29,12 @@ final class OpenIntents {
         this.transitions = transitions;
     }
 
-    /** What is done with what the scan meets; it may block, and so holds the scan back. */
+    /** Receives the scanned intents. It may block, which slows the scan. */
     interface Visitor {
-        /** Whether there is time for more; the scan ends early if there is not. */
+        /** Returns false to end the scan early. */
         boolean goesOn();
 
-        /** Whether there is nothing to do in the container now. Otherwise its intents are met, from the first on. */
+        /** Returns whether the container is idle. Otherwise it is scanned from its first intent. */
         boolean passesOver(ContainerRef container);
 
         void intent(Intent intent) throws InterruptedException;
@@ -42,36 +42,36 @@ final class OpenIntents {
         /** Reports the earliest of some releases that were skipped. */
         default void releaseWaits(ContainerRef container, Instant due) {}
 
-        /** @param whole whether the last of its intents was met; otherwise a later scan goes on there */
+        /** @param whole whether all of the container's intents were visited; otherwise a later scan continues there */
         void endOf(ContainerRef container, boolean whole) throws InterruptedException;
 
-        /** A container whose intents cannot be read now; the scan goes on with the next. */
+        /** Reports a container whose intents cannot be read now; the scan continues with the next one. */
         void unreadable(ContainerRef container, ObjectStoreException reason) throws InterruptedException;
     }
 
     /**
-     * Where a scan stands.
+     * A scan cursor.
      *
-     * @param container that it is in, or has just left; empty at the beginning
-     * @param intent the last of that container that was met; empty when the container is done
+     * @param container the current or last container; empty at the start
+     * @param intent the last intent visited; empty when the container is done
      */
     record Position(Optional<ContainerRef> container, Optional<IntentId> intent) {
         static final Position START = new Position(Optional.empty(), Optional.empty());
     }
 
     /**
-     * A look at all open work, in as many scans as it takes. A container that has more than there is time for in one scan waits for its
-     * next turn until all others had theirs.
+     * One pass over all open intents, in as many scans as needed. A container too large for one scan continues only
+     * after all others were visited.
      */
     static final class Round {
         private Optional<Position> next = Optional.of(Position.START);
         /** Containers that a scan has left in the middle. */
         private final Deque<Position> begun = new ArrayDeque<>();
 
-        /** Those and all that were among them. They are not begun again, so that the round comes to an end. */
+        /** All containers that needed several scans. They are not restarted, so that the round ends. */
         private final Set<ContainerRef> large = new HashSet<>();
 
-        /** Has the other containers looked at again, in which there may be new work: a large one may take hours. */
+        /** Rescans the other containers for new work, because a large one may take hours. */
         void lookAround() {
             if (next.isEmpty() && !begun.isEmpty()) {
                 next = Optional.of(Position.START);
@@ -87,7 +87,7 @@ final class OpenIntents {
             return next.orElseGet(begun::getFirst);
         }
 
-        /** A scan from {@link #at} has stopped here. */
+        /** Records where the last scan stopped. */
         void stopped(Optional<Position> where) {
             Optional<Position> middle = where.filter(position -> position.intent().isPresent());
             if (next.isEmpty()) {
@@ -103,8 +103,8 @@ final class OpenIntents {
     }
 
     /**
-     * Walks on from where a round is while the visitor has time: from the middle of a container to its end, otherwise over all that follow.
-     * Answers where it stopped, and nothing if it met all.
+     * Continues a round while the visitor has time: either one unfinished container, or all that follow the cursor.
+     * Returns where it stopped; empty if it finished.
      */
     Optional<Position> walk(Visitor visitor, Round round) throws ObjectStoreException, InterruptedException {
         Position from = round.at();
@@ -142,7 +142,7 @@ final class OpenIntents {
         }
     }
 
-    /** Answers the last intent that it met if there was no time for more, and nothing if it met all. */
+    /** Scans a container, and returns the last intent visited if time ran out. */
     private Optional<IntentId> container(ContainerRef container, Optional<IntentId> from, Visitor visitor)
             throws ObjectStoreException, InterruptedException {
         Optional<IntentId> after = from;

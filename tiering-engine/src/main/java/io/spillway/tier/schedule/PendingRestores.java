@@ -11,8 +11,8 @@ import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.tier.archive.ArchiveRestores;
 
 /**
- * Recalls and moves that wait for an archive class to give their bytes back, which takes hours. There may be millions, so they are
- * not looked at in each round over the open work, but when some restore is done, and from time to time.
+ * Defers recalls and moves that wait hours for an archive restore. There may be millions, so they are retried only when
+ * a restore completes, and periodically.
  */
 public final class PendingRestores {
     private static final Duration LONGEST_REST = Duration.ofMinutes(10);
@@ -32,7 +32,7 @@ public final class PendingRestores {
         this.clock = clock;
     }
 
-    /** A round begins. Rounds and their scans are for one thread at a time. */
+    /** Starts a round. Only one thread at a time may run rounds and scans. */
     void roundBegins() {
         Instant now = clock.instant();
         long doneNow = restores.done();
@@ -44,13 +44,13 @@ public final class PendingRestores {
         }
     }
 
-    /** Whether it is left alone in this round. */
+    /** Returns whether this round skips the intent. */
     boolean rests(Intent intent) {
         return resting && mayNeedRestore(intent)
                 && intent.state() instanceof TransitionState.Planned && intent.planned().isBefore(driven);
     }
 
-    /** Whether it may wait for days, so that nobody waits for it. */
+    /** Returns whether the intent may wait days for a restore, so that callers should not wait for it. */
     boolean mayTakeLong(Intent intent) {
         return restoring && mayNeedRestore(intent);
     }

@@ -40,16 +40,16 @@ public final class ReleaseWorkers {
     private final BackupMaker backups;
     private final TargetCircuitBreaker breaker;
     private final Runnable wake;
-    /** One for each target, as many as there are. */
+    /** One release slot per target. */
     private final Map<String, ConcurrencyLimit> releasing = new ConcurrentHashMap<>();
     private final Map<String, ConcurrencyLimit> backingUp = new ConcurrentHashMap<>();
-    /** Targets that are to get a backup of the namespace: as many as there are targets at most. */
+    /** The targets that still need a namespace backup. */
     private final Set<String> owedBackups = ConcurrentHashMap.newKeySet();
     private final Set<Thread> running = ConcurrentHashMap.newKeySet();
     private final ThreadFactory threads = Thread.ofPlatform().daemon().name("releases-", 0).factory();
     private volatile boolean closed;
 
-    /** @param wake called when a target that was passed over answers */
+    /** @param wake called when a skipped target responds again */
     public ReleaseWorkers(Targets targets, Releaser releaser, PressureRelief relief, BackupMaker backups,
             TargetCircuitBreaker breaker, Runnable wake) {
         this.targets = targets;
@@ -60,7 +60,7 @@ public final class ReleaseWorkers {
         this.wake = wake;
     }
 
-    /** Releases what can be released now. What a target that hangs keeps waiting is among those that wait. */
+    /** Releases as many intents as possible. Those of a stalled target count as waiting. */
     ReleaseCount release(ContainerRef container, String target, List<Intent> due) throws InterruptedException {
         var count = new AtomicReference<>(new ReleaseCount(0, 0, due.size(), 0));
         with(target, releasing, slot -> {
@@ -81,7 +81,10 @@ public final class ReleaseWorkers {
                 .mapToLong(intent -> intent.generation().length()).sum();
     }
 
-    /** One that fails is owed, and made after a later scan; what was released can be restored without it. */
+    /**
+     * Makes the pending namespace backups. A failed one is retried after a later scan; released objects can be restored
+     * without it.
+     */
     void backUpNamespace() throws InterruptedException {
         for (String target : owedBackups) {
             with(target, backingUp, _ -> backUpNamespace(target) ? 1 : 0);
@@ -108,7 +111,7 @@ public final class ReleaseWorkers {
         return false;
     }
 
-    /** Does something with a target, unless the same is under way there, and waits for the end as long as it does not hang. */
+    /** Runs work in the target's slot unless it is busy, and waits until the work ends or stalls. */
     private void with(String target, Map<String, ConcurrencyLimit> slots, ToLongFunction<ConcurrencyLimit> work)
             throws InterruptedException {
         ConcurrencyLimit slot = slots.computeIfAbsent(target, _ -> new ConcurrencyLimit(1, System::nanoTime));
@@ -133,24 +136,24 @@ public final class ReleaseWorkers {
         boolean _ = slot.awaitEnd();
     }
 
-    /** Whether nothing comes back from some target, though it is asked. */
+    /** Returns whether releases to any target have stalled. */
     boolean standStill() {
         return releasing.values().stream().anyMatch(ConcurrencyLimit::standStill);
     }
 
-    /** Whether nothing comes back from a target, though it is asked. */
+    /** Returns whether releases to this target have stalled. */
     boolean standStill(String target) {
         ConcurrencyLimit slot = releasing.get(target);
         return slot != null && slot.standStill();
     }
 
-    /** Begins nothing more, and ends what is under way. */
+    /** Starts no more work, and interrupts the running threads. */
     void end() {
         closed = true;
         running.forEach(Thread::interrupt);
     }
 
-    /** Waits until nothing is under way; answers false if that did not come within the limit. */
+    /** Waits until no work runs. Returns false on a timeout. */
     boolean awaitQuiet(Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
         for (Map<String, ConcurrencyLimit> slots : List.of(releasing, backingUp)) {

@@ -41,18 +41,17 @@ import io.spillway.tier.target.TargetCircuitBreaker;
  * {@link ReleaseWorkers}.
  */
 public final class TransitionScheduler {
-    /** A container whose work all waits is read again after this time at most, where there are several nodes. */
+    /** In a cluster, an idle container is rescanned at least this often. */
     private static final Duration MAX_IDLE_IN_CLUSTER = Duration.ofMinutes(10);
 
-    /** Between the first passes of a waiting run; small moves are over by then. Each later pause is twice as long. */
+    /** The backoff between a waiting run's passes. It starts short, because small moves finish quickly. */
     private static final Backoff PAUSES = new Backoff(Duration.ofMillis(5), Duration.ofSeconds(2));
     /** A scan over a large backlog yields after this time, so that a waiting run and new releases get their turn. */
     private static final Duration MAX_SCAN = Duration.ofSeconds(10);
 
-    /** So long does new work in other buckets wait for a large backlog. */
+    /** New work in other buckets waits at most this long behind a large backlog. */
     private static final Duration FAIRNESS_INTERVAL = Duration.ofMinutes(1);
 
-    /** Intents that are read at a time. */
     private static final int EARLY_RELEASES = 1000;
 
     private final Transitions transitions;
@@ -106,7 +105,7 @@ public final class TransitionScheduler {
         releases.end();
     }
 
-    /** Waits for what is under way. */
+    /** Waits for running moves and releases. Returns false on a timeout. */
     public boolean awaitQuiet(Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
         return workers.awaitQuiet(limit)
@@ -202,9 +201,9 @@ public final class TransitionScheduler {
     }
 
     /**
-     * A scan that is over.
+     * The result of a scan.
      *
-     * @param stopped where its time was over; empty if it met all open work
+     * @param stopped where it ran out of time; empty if it finished
      */
     private record ScanResult(Optional<OpenIntents.Position> stopped, IntentScan.Left left) {}
 
@@ -247,7 +246,7 @@ public final class TransitionScheduler {
             return new Progress.Waiting("another node leads the bucket's group now");
         }
         try {
-            // Policies, budgets and rate limits are the root's.
+            // Catch up with the root group, which stores policies, budgets and rate limits.
             turn.peers().awaitRoot();
         } catch (ObjectStoreException e) {
             return new Progress.Waiting(String.valueOf(e.getMessage()));
@@ -273,19 +272,19 @@ public final class TransitionScheduler {
                 // Meanwhile its window may have closed, its budget be used up, or its evacuation paused.
                 yield gate.waits(batch.getFirst()).isPresent()
                         || IntentScan.isPaused(batch.getFirst(), evacuator.paused())
-                                ? new Progress.Waiting("its time is over for now")
+                                ? new Progress.Waiting("its window has closed, its budget is used up, or its evacuation is paused")
                                 : moves.move(batch, partDone);
             }
             case Movement.Recall _ -> moves.move(batch, partDone);
         };
     }
 
-    /** Whether some moves or releases make no headway, which large objects do not either. */
+    /** Returns whether any move or release shows no progress, which is also true during a large upload. */
     public boolean standStill() {
         return workers.standStill() || releases.standStill();
     }
 
-    /** Whether a target that does not answer keeps it waiting, so that nobody else waits for it. */
+    /** Returns whether a paused or stalled target blocks the intent, so that callers should not wait for it. */
     private boolean isHeldUp(Intent intent) {
         return workers.standStill(intent) || switch (intent.movement()) {
             case Movement.Tier tier ->
@@ -295,7 +294,10 @@ public final class TransitionScheduler {
         };
     }
 
-    /** The lifecycles of buckets run together, under the name that theirs begin with. */
+    /**
+     * Returns whether the rule belongs to the policy. All bucket lifecycles run together under their common name
+     * prefix.
+     */
     private static boolean isOf(Cause.ByRule rule, String policy) {
         return rule.policy().equals(policy) || rule.policy().startsWith(policy + ":");
     }

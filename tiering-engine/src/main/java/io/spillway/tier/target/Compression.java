@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 import io.spillway.tier.pack.PackLayout;
 
-/** Whether new bytes are compressed on their way to a target, and what has come of it since that was opened. */
+/** A target's compression setting, and the bytes that it has saved since the target was opened. */
 public final class Compression {
     private final boolean wanted;
     private final LongAdder before = new LongAdder();
@@ -25,7 +25,7 @@ public final class Compression {
         return new Compression(false, List.of());
     }
 
-    /** Of the same bytes for two targets; each learns what was saved. */
+    /** Combines the settings of a pair, and reports savings to both members. */
     public static Compression both(Compression first, Compression second) {
         return new Compression(first.wanted || second.wanted, List.of(first, second));
     }
@@ -34,7 +34,6 @@ public final class Compression {
         return wanted;
     }
 
-    /** Notes a pack that has arrived. */
     public void note(PackLayout pack) {
         told.forEach(one -> one.note(pack));
         for (PackLayout.Entry entry : pack.entries()) {
@@ -43,10 +42,7 @@ public final class Compression {
         }
     }
 
-    /**
-     * How many bytes the objects had that were sent, and how many they take in the target. Both are the same where nothing
-     * is compressed.
-     */
+    /** The total size of the uploaded objects before and after compression. */
     public record Sent(long before, long after) {}
 
     public Sent sent() {

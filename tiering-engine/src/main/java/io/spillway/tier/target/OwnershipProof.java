@@ -4,15 +4,15 @@ import java.time.Duration;
 
 import io.spillway.cloud.api.CloudException;
 
-/** The marker in a target's prefix that says whose it is. */
+/** Verifies through its owner marker that a target belongs to this cluster. */
 @FunctionalInterface
 public interface OwnershipProof {
     /** Lower than the term of any backup. */
     long NO_TERM = -1;
 
     /**
-     * Reads the marker now. After it returned, "not found" from this target means that the object is not there, and
-     * not that we are looking somewhere else.
+     * Reads the marker. After it succeeds, "not found" from this target means a missing object and not a wrong
+     * location.
      *
      * @throws CloudException.Refused if the marker is missing, or is another cluster's
      */

@@ -39,31 +39,32 @@ import io.spillway.tier.pack.PackLayout;
 import io.spillway.tier.pack.PackName;
 
 /**
- * An open target. It belongs to whoever gave it, who closes it.
+ * An open target, which its provider closes.
  *
- * @param storageClass what readers see as the class of objects that are here only
- * @param store with the bytes as they stand in the target
- * @param keys that some or all of them are encrypted with
- * @param compression of what comes there from now on
- * @param layout of the same
- * @param packs how much of it travels together; empty for as much as to any target
- * @param pair the two targets that this one is made of; none if it is one by itself
+ * @param storageClass the class that clients see for objects stored only here
+ * @param store accesses the stored bytes
+ * @param compression applies to new objects
+ * @param layout applies to new objects
+ * @param packs the pack size; empty for the default
+ * @param pair the two members; empty for a single target
  */
 public record Target(String name, String storageClass, CloudStore store, OwnershipProof ownership,
         EncryptionKeys keys, Compression compression, Layout layout, Optional<PackSize> packs, List<Target> pair) {
-    /** How objects stand in a target. */
+    /** How objects are stored in a target. */
     public enum Layout {
-        /** Small ones together, and large ones alone, in packs that say themselves what is in them. */
+        /** Self-describing packs, each with many small objects or one large one. */
         PACKS,
-        /** Each under its own name with its own bytes, as far as its name can stand there. The target keeps versions. */
+        /**
+         * Each object is stored unmodified under its own name, where the name is valid. The target must be versioned.
+         */
         NATIVE
     }
 
     /**
-     * How large a pack of small objects is at most.
+     * The maximum size of a pack.
      *
-     * @param bytes an object that has so many travels alone
-     * @param objects with 1, each travels alone
+     * @param bytes an object this large is uploaded singly
+     * @param objects 1 disables packing
      */
     public record PackSize(long bytes, int objects) {
         private static PackSize both(PackSize first, PackSize second) {
@@ -77,26 +78,26 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
         pair = List.copyOf(pair);
     }
 
-    /** One by itself, with packs. */
+    /** Creates a single target with the pack layout. */
     public Target(String name, String storageClass, CloudStore store, OwnershipProof ownership, EncryptionKeys keys,
             Compression compression) {
         this(name, storageClass, store, ownership, keys, compression, Layout.PACKS, Optional.empty(), List.of());
     }
 
-    /** The same in which objects stand so from now on. */
+    /** Returns this target with another layout and pack size for new objects. */
     public Target with(Layout other, Optional<PackSize> size) {
         return new Target(name, storageClass, store, ownership, keys, compression, other, size, pair);
     }
 
     /**
-     * Two targets as one, in the order of their names. It is used only while both are there and ours. Its objects are packs,
-     * whatever layout each of them has.
+     * Combines two targets, ordered by name, into a mirrored pair. It is usable only while both are available and ours,
+     * and always uses packs.
      *
-     * @param store over those of the two
+     * @param store wraps both members' stores
      */
     public static Target pair(Target first, Target second, PairedCloudStore store) {
         String name = first.name() + "+" + second.name();
-        // If one of them can be read at once, so can the pair.
+        // A pair counts as archived only if both members are.
         String shown = ObjectStat.isArchive(first.storageClass()) && ObjectStat.isArchive(second.storageClass())
                 ? first.storageClass()
                 : NamespaceName.local(name);
@@ -110,33 +111,32 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
                 List.of(first, second));
     }
 
-    /** Those that hold the bytes: both of a pair, or this one. */
+    /** Returns both members of a pair, or else this target. */
     public List<Target> members() {
         return pair.isEmpty() ? List.of(this) : pair;
     }
 
-    /** Reads the bytes as they were before they were encrypted. */
+    /** Returns a reader that decrypts this target's objects. */
     public DecryptingReader reader() {
         return new DecryptingReader(store, keys);
     }
 
     /**
-     * An object's bytes as they stand in the target, to be copied or proven. Encrypted ones are given only if they are those that
-     * were written.
+     * Returns an object's stored bytes for copying or verification. Encrypted bytes are authenticated as they are read.
      */
     public CloudSource stored(RemoteObject remote) throws CloudException {
         return reader().stored(exact(remote).ref(), remote.length(), remote.crc32c());
     }
 
     /**
-     * Proves both copies of an object of this pair, and writes anew what is missing or damaged.
+     * Verifies both mirrors of an object, and rewrites one that is missing or damaged.
      *
-     * @return whether any had to be written
-     * @throws CloudException as of {@link PairedCloudStore#repair}
+     * @return whether one was rewritten
+     * @throws CloudException see {@link PairedCloudStore#repair}
      */
     public boolean repair(RemoteObject remote) throws CloudException, IOException {
         if (!(store instanceof PairedCloudStore both)) {
-            throw new IllegalStateException("target " + name + " is no pair");
+            throw new IllegalStateException("target " + name + " is not a pair");
         }
         return isEncrypted(cloudKey(remote.key()))
                 ? both.repair(exact(remote), remote.crc32c(), (member, object, length, crc32c) -> new DecryptingReader(
@@ -144,7 +144,7 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
                 : both.repair(exact(remote), remote.crc32c());
     }
 
-    /** A pack as it is before it is encrypted, if the name that an attempt has made tells a key. */
+    /** Builds the plaintext pack for a remote key, whose name shows whether it will be encrypted. */
     public static Pack clear(CloudKey key, PackLayout layout, PackContent content) throws IOException {
         if (!isEncrypted(key)) {
             return Pack.of(layout, content);
@@ -158,9 +158,9 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
     }
 
     /**
-     * The bytes as they are to stand in the target: encrypted, if the name that an attempt has made tells a key.
+     * Returns the bytes to upload, encrypted if the pack's name contains a key.
      *
-     * @throws CloudException.Corrupt if the key was destroyed meanwhile; the next attempt has another
+     * @throws CloudException.Corrupt if that key was destroyed meanwhile; the next attempt gets a new one
      */
     public CloudSource asStored(CloudKey key, Pack clear) throws CloudException, IOException {
         Optional<PackName> name = PackName.of(key);
@@ -173,21 +173,21 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
         return EncryptedSource.under(key, clear, clear.layout(), secret);
     }
 
-    /** Whether an object there is plain, or its key is here. */
+    /** Returns whether the object is unencrypted, or its key is available. */
     public boolean canRead(RemoteObject remote) {
         return PackName.of(cloudKey(remote.key())).flatMap(PackName::keyId).filter(id -> keys.find(id).isEmpty())
                 .isEmpty();
     }
 
-    /** Makes sure that objects can be put there, with a small one of no meaning, which goes again if it may. */
+    /** Verifies write access by uploading a one-byte probe, and tries to delete it. */
     public void proveWritable() throws CloudException {
         try {
             StoredObject stored = store.put(PROBE, new BytesSource(new byte[1]), PutCondition.ALWAYS,
                     new InMemoryUploadJournal());
-            // Whoever may not remove hears of it when something is to be removed.
+            // A missing delete permission is reported when a real deletion fails.
             List<Removal> _ = store.delete(List.of(stored.ref()));
         } catch (IOException e) {
-            throw new UncheckedIOException("a byte in memory can be read", e);
+            throw new UncheckedIOException("an in-memory source cannot fail", e);
         }
     }
 
@@ -199,14 +199,14 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
         return store.identity().container();
     }
 
-    /** The key in the bucket, as pointers keep it, of a key under this target's prefix. */
+    /** Adds the target's prefix to a key, which gives the form stored in pointers. */
     public String bucketKey(CloudKey key) {
         return store.identity().prefix() + key.value();
     }
 
     /**
-     * What a pointer names as it stands in this very target: the object itself, or its copy if it is in a pair that this target
-     * belongs to. Empty if it is elsewhere.
+     * Resolves a pointer to the object in this target, or to its mirror if this target is in its pair. Empty if it is
+     * elsewhere.
      */
     public Optional<RemoteObject> own(RemoteObject remote) {
         if (remote.target().equals(name)) {
@@ -219,7 +219,7 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
                 remote.length(), remote.crc32c()));
     }
 
-    /** The digest by which a copy in a pair is known here. */
+    /** Returns the checksum of this target's mirror of a paired object. */
     public Optional<Checksum> evidence(RemoteObject paired) {
         return half(paired).flatMap(PairTag.Half::evidence);
     }
@@ -233,7 +233,7 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
         return index < 0 ? Optional.empty() : PairTag.of(generation).flatMap(tag -> tag.halves().get(index));
     }
 
-    /** The object here that is in this target, or of which a pair with this target has a copy here. */
+    /** Resolves a location to the exact object or mirror in this target. */
     public Optional<ExactRef> find(String target, String fingerprint, String key, Generation.Exact generation) {
         return target.equals(name)
                 ? Optional.of(fingerprint).filter(fingerprint()::equals)
@@ -241,21 +241,21 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
                 : half(target, fingerprint, generation).map(half -> new ExactRef(new CloudKey(key), half.generation()));
     }
 
-    /** Which member of a pair this target is; below 0 if it is none. */
+    /** Returns this target's index in a pair, or -1. */
     private int place(String pairName, String pairFingerprint) {
         List<String> names = TargetRecords.members(pairName);
         int index = names.size() == 2 ? names.indexOf(name) : -1;
         return index >= 0 && pairFingerprint.split("\\+", -1)[index].equals(fingerprint()) ? index : -1;
     }
 
-    /** The key here of something that is, or may be, in this target or in a pair that it belongs to. */
+    /** Returns the relative key if the location is in this target, or in a pair that includes it. */
     public Optional<CloudKey> keyHere(String target, String fingerprint, String bucketKey) {
         return target.equals(name) && fingerprint.equals(fingerprint())
                 ? Optional.of(cloudKey(bucketKey))
                 : Optional.of(bucketKey).filter(_ -> place(target, fingerprint) >= 0).map(CloudKey::new);
     }
 
-    /** The other way round; a key outside the prefix is a bug, since the fingerprint covers the prefix. */
+    /** Strips the target's prefix. A key outside it is a bug, since the fingerprint covers the prefix. */
     public CloudKey cloudKey(String bucketKey) {
         String prefix = store.identity().prefix();
         if (!bucketKey.startsWith(prefix)) {
@@ -266,28 +266,27 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
     }
 
     /**
-     * The pointer to what a put or a stat has answered.
-     *
-     * @param length and digest of what was sent; a proof compares them with what stands there
+     * Builds a pointer from the result of a put or stat. The length and CRC describe the uploaded bytes, for later
+     * verification.
      */
     public RemoteObject remote(StoredObject stored, long length, String crc32c) {
         return new RemoteObject(name, fingerprint(), bucket(), bucketKey(stored.key()), stored.version(),
                 Optional.of(stored.etag()), length, crc32c);
     }
 
-    /** Uploads under this beginning of keys that are not over; at most {@link CloudRemover#MAX_DELETES}, the first ones. */
+    /** Lists the first {@link CloudRemover#MAX_DELETES} unfinished multipart uploads under a prefix. */
     public List<UploadListing.Open> openUploads(String prefix) throws CloudException {
         return store.uploads(prefix, ListCursor.START, CloudRemover.MAX_DELETES).uploads();
     }
 
     /**
-     * What stands under a key and has this mark, newest first. Others may write there too, so each version is asked for.
+     * Returns a key's versions with this mark, newest first. It checks each one, because others may write to the key.
      */
     public List<StoredObject> marked(CloudKey key, String mark) throws CloudException {
         return marked(versions(key)).stream().filter(stored -> stored.mark().equals(Optional.of(mark))).toList();
     }
 
-    /** Those of the versions that have any mark. Their bytes are not verified, so damaged ones are included. */
+    /** Returns the versions that have any mark. Their bytes are not verified, so damaged ones are included. */
     public List<StoredObject> marked(List<ExactRef> versions) throws CloudException {
         List<StoredObject> marked = new ArrayList<>();
         for (ExactRef version : versions) {
@@ -297,20 +296,20 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
                     marked.add(stored);
                 }
             } catch (CloudException.NotFound _) {
-                // It went meanwhile.
+                // The version was deleted after the listing.
             }
         }
         return marked;
     }
 
-    /** All objects that stand under a key, newest first. */
+    /** Lists all versions of a key, newest first. */
     public List<ExactRef> versions(CloudKey key) throws CloudException {
         List<ExactRef> versions = new ArrayList<>();
         Optional<ListCursor> at = Optional.of(ListCursor.START);
         while (at.isPresent()) {
             Listing page = store.list(key.value(), at.get(), CloudRemover.MAX_DELETES);
             for (Listing.Item item : page.items()) {
-                // The keys that go on behind it come after it.
+                // Longer keys with this prefix sort after it, so no more versions follow.
                 if (!item.key().equals(key)) {
                     return versions;
                 }
@@ -323,7 +322,7 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
         return versions;
     }
 
-    /** Exactly the object that the pointer names. */
+    /** Returns a reference to the exact generation that a pointer names. */
     public ExactRef exact(RemoteObject remote) {
         return new ExactRef(cloudKey(remote.key()),
                 Generation.Exact.of(remote.version(), remote.etag().orElse("")));

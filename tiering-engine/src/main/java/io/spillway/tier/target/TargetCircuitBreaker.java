@@ -21,19 +21,19 @@ import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.alarm.AlarmBook;
 
 /**
- * Leaves a target alone that is at fault. It opens after {@value #PATIENCE} failures in a row, or at once when the
- * target denies or refuses, with one alarm; when the pause is over, one probe (no user data) closes it again or doubles the
- * pause. It reads the ownership marker, and where something was denied it also writes, since a key or a full disk may
- * allow the one and not the other. The object that was under way is never blamed.
+ * Pauses a failing target. It opens, with one alarm, after {@value #PATIENCE} consecutive failures, or at once on a
+ * denial or refusal. After the pause, one probe without user data closes it or doubles the pause. The probe reads the
+ * owner marker, and after a denial also writes, since credentials or a full disk may allow only reads. A failure never
+ * counts against the object being moved.
  */
 public final class TargetCircuitBreaker {
-    /** A single time-out is everyday life; three in a row are not. */
+    /** A single timeout is normal; three in a row are not. */
     static final int PATIENCE = 3;
     static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
-    /** An operator who has mended a target does not want to wait longer. */
+    /** This bounds how long an operator waits after repairing a target. */
     static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
 
-    /** Of a disk that is a target, one in so many bytes is kept for backups. */
+    /** A folder target reserves a twentieth of its disk for backups. */
     private static final int KEPT_PART = 20;
     private static final long MOST_KEPT = 1L << 30;
 
@@ -41,25 +41,27 @@ public final class TargetCircuitBreaker {
     private final AlarmBook alarms;
     private final Supplier<Optional<String>> place;
     private final Map<String, State> states = new ConcurrentHashMap<>();
-    /** Targets whose disks are short of room, and the largest that did not fit, in bytes. */
+    /** The size of the largest rejected batch, for each target that is short of space. */
     private final Map<String, Long> full = new ConcurrentHashMap<>();
 
     /**
-     * How a target stands.
+     * A target's breaker state.
      *
-     * @param pause how long it is left alone, now or the next time
-     * @param denied whether it has denied or refused anything since objects last arrived there
+     * @param pause the current or next pause
+     * @param denied whether it has denied or refused a request since its last successful upload
      */
     private record State(int failures, Duration pause, boolean denied, Optional<Instant> pausedSince) {
         static final State GOOD = new State(0, FIRST_PAUSE, false, Optional.empty());
 
-        /** A clock that was set back ends the pause too: nobody could say how long it would last. */
+        /**
+         * Returns whether the pause has ended. A clock that was set back also ends it, or it could last indefinitely.
+         */
         boolean isOver(Instant now) {
             return pausedSince.filter(since -> !now.isBefore(since) && now.isBefore(since.plus(pause))).isEmpty();
         }
     }
 
-    /** @param place of this node among others; what is wrong may be so there alone, such as a folder that is not mounted */
+    /** @param place this node's name for alarms, since a fault such as an unmounted folder may affect only this node */
     public TargetCircuitBreaker(Clock clock, AlarmBook alarms, Supplier<Optional<String>> place) {
         this.clock = clock;
         this.alarms = alarms;
@@ -67,8 +69,8 @@ public final class TargetCircuitBreaker {
     }
 
     /**
-     * Whether the target may be used now. When its pause is over, the caller's thread probes it first; others who ask
-     * meanwhile are told no.
+     * Returns whether the target may be used. After a pause, the first caller probes it, and concurrent callers get
+     * false.
      */
     public boolean admits(Target target) {
         State state = states.getOrDefault(target.name(), State.GOOD);
@@ -85,8 +87,8 @@ public final class TargetCircuitBreaker {
     }
 
     /**
-     * Whether objects of so many bytes may be sent to the target. A part of each disk stays free for backups: without a new
-     * one, nothing that was deleted may leave the target, and a full one would stay full.
+     * Returns whether the target has space for these bytes. Some space is reserved for backups: garbage is deleted only
+     * after a new backup, so a full target would otherwise stay full.
      */
     public boolean hasRoom(Target target, long bytes) {
         for (Target member : target.members()) {
@@ -119,7 +121,7 @@ public final class TargetCircuitBreaker {
                                 + " here. Free some space there, or let their policy name another target")
                                 .formatted(room.free() >> 20));
             }
-            // A little more than what waits has to fit, or the alarm would come and go.
+            // Require extra space before clearing the alarm, so that it does not flap.
         } else if (lacking != null && room.free() - lacking >= kept + kept / 4) {
             full.remove(target.name());
             alarms.clear(subject);
@@ -127,11 +129,10 @@ public final class TargetCircuitBreaker {
         return fits;
     }
 
-    /** Counts what a call to the target ended with. */
     public void failed(Target target, CloudException fault) {
         switch (fault) {
             case CloudException.AccessDenied denied -> pause(target, denied, FIRST_PAUSE, true);
-            // The object's own affair: others can be read and written.
+            // An archived object says nothing about the target's health.
             case CloudException.Archived _ -> {
             }
             case CloudException.Refused refused -> pause(target, refused, FIRST_PAUSE, true);
@@ -142,7 +143,7 @@ public final class TargetCircuitBreaker {
         }
     }
 
-    /** Objects have arrived there. */
+    /** Records a successful upload, which closes the breaker. */
     public void worked(Target target) {
         State before = states.put(target.name(), State.GOOD);
         if (before != null && !before.equals(State.GOOD)) {
@@ -150,14 +151,16 @@ public final class TargetCircuitBreaker {
         }
     }
 
-    /** It has answered a question, or removed something: so it is there, which does not mean that it takes objects in. */
+    /**
+     * Records a successful read or deletion. It does not clear a denial, because the target may still refuse uploads.
+     */
     public void answered(Target target) {
         if (!states.getOrDefault(target.name(), State.GOOD).denied()) {
             worked(target);
         }
     }
 
-    /** Whether it is left alone now. Asks the target nothing. */
+    /** Returns whether the target is paused, without calling it. */
     public boolean pauses(String name) {
         State state = states.getOrDefault(name, State.GOOD);
         return state.pausedSince().isPresent() && !state.isOver(clock.instant());
@@ -171,12 +174,12 @@ public final class TargetCircuitBreaker {
                 .map(alarm -> alarm.subject() + ": " + alarm.message());
     }
 
-    /** Targets that were used since the start; pairs are among them, which nobody lists. */
+    /** Returns the targets used since startup, including pairs, which no configuration lists. */
     public Set<String> used() {
         return Set.copyOf(states.keySet());
     }
 
-    /** There is no such target any more, nor a reason for an alarm. */
+    /** Drops the state and alarms of a removed target. */
     void forget(String name) {
         if (full.remove(name) != null) {
             alarms.clear("room in target " + name);
@@ -186,7 +189,7 @@ public final class TargetCircuitBreaker {
         }
     }
 
-    /** Ends a pause: somebody has mended the target. The next use of it is a probe. */
+    /** Ends a pause after an operator's repair. The next use probes the target. */
     public void retry(String name) {
         states.computeIfPresent(name, (_, state) -> state.pausedSince().isEmpty()
                 ? state
@@ -199,7 +202,7 @@ public final class TargetCircuitBreaker {
             if (probing.denied()) {
                 target.proveWritable();
             }
-            // What was denied may have been something else: the next pause is longer, unless objects arrive.
+            // The denial may concern another operation, so keep the longer pause until an upload succeeds.
             states.put(target.name(), probing.denied()
                     ? new State(0, probing.pause(), true, Optional.empty())
                     : State.GOOD);
@@ -234,7 +237,7 @@ public final class TargetCircuitBreaker {
         return "target " + target.name();
     }
 
-    /** For alarms, behind the verb; nothing if there is one node. */
+    /** Returns " at node NAME" for alarms, or an empty string on a single node. */
     String here() {
         return place.get().map(" at node "::concat).orElse("");
     }

@@ -46,23 +46,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at each target from time to time, so that an operator hears of a fault before users do: one small read proves
- * that it is there and ours. What reads have missed in a target is an alarm until it is back, or nothing points to it.
+ * Checks each target's availability and ownership periodically with one small read, so that operators learn of faults
+ * before users. An object that a read found missing has an alarm until it returns or is no longer referenced.
  */
 public final class TargetWatch {
-    /** Some hundred small reads a day for each target. */
+    /** This costs a few hundred small reads per target and day. */
     public static final Duration EVERY = Duration.ofMinutes(5);
-    /** Between two looks that failed reads have asked for. */
+    /** Failed reads trigger checks no more often than this. */
     private static final Duration LEAST = Duration.ofSeconds(5);
-    /** While moves stand still, or a target does not answer. */
+    /** The check interval while moves are stalled or a target is unresponsive. */
     private static final Duration SOON = Duration.ofSeconds(30);
-    /** The small file comes sooner, also from far away. */
+    /** Even a distant target returns its small marker within this time. */
     private static final Duration SILENT = Duration.ofSeconds(10);
     private static final Duration ALARMING = Duration.ofMinutes(1);
-    /** An operator who has lost more will not read them one by one. */
+    /** An operator would not read more alarms than this one by one. */
     private static final int REMEMBERED = 200;
     private static final int PAGE = 200;
-    /** An alarm of which nobody can tell whether its object still exists goes then, unless a read fails again. */
+    /** An alarm whose object cannot be identified expires after this time, unless a read fails again. */
     private static final Duration UNNAMED = Duration.ofDays(1);
     private static final Logger LOG = LoggerFactory.getLogger(TargetWatch.class);
 
@@ -72,34 +72,34 @@ public final class TargetWatch {
     private final Directory directory;
     private final Clock clock;
     private final LongSupplier nanos;
-    /** Those under way, at most one of each target. */
+    /** The running checks, at most one per target. */
     private final Map<String, Look> looks = new ConcurrentHashMap<>();
     private final Map<Missed, Known> missing = new ConcurrentHashMap<>();
     private final Semaphore asked = new Semaphore(0);
-    /** Copies in targets of pairs that reads have missed. */
+    /** The mirrors that reads found missing or damaged, by target. */
     private final Map<String, Set<CloudKey>> copies = new ConcurrentHashMap<>();
-    /** Reads that got no answer since the last look, of each target. */
+    /** The reads that got no response since the last check, by target. */
     private final Map<String, Integer> unanswered = new ConcurrentHashMap<>();
 
     private record Look(Thread thread, Instant since, long begun) {}
 
-    /** Where it is looked up which object's bytes are missing. */
+    /** The metadata used to identify the object whose bytes are missing. */
     public record Directory(Candidates candidates, Transitions transitions, Metachunks metachunks) {}
 
-    /** What a read did not find. */
+    /** A remote object that a read did not find. */
     private record Missed(String target, CloudRef ref) {}
 
-    /** The object that it was read for. */
+    /** The user's object that depends on a missing remote object. */
     private record Subject(ContainerRef container, ContainerName name, Generation generation) {}
 
     /**
-     * What is known of it.
+     * The details of a failed read.
      *
-     * @param subject found at the next look; empty for ever after a restore that took the move's row away
+     * @param subject identified by the next check; it stays empty if a restore removed the move's row
      */
     private record Known(Optional<Subject> subject, Instant read) {}
 
-    /** @param nanos the clock that only goes on */
+    /** @param nanos a monotonic clock */
     public TargetWatch(Targets targets, TargetCircuitBreaker breaker, AlarmBook alarms, Directory directory,
             Clock clock,
             LongSupplier nanos) {
@@ -112,9 +112,9 @@ public final class TargetWatch {
     }
 
     /**
-     * Until the next look is due, or a read has failed.
+     * Waits until the next check is due, or a read has failed.
      *
-     * @param standStill whether moves make no headway: then a target may not answer, and is asked soon
+     * @param standStill whether moves have stalled, which brings the check forward
      */
     public void rest(BooleanSupplier standStill) throws InterruptedException {
         TimeUnit.MILLISECONDS.sleep(LEAST.toMillis());
@@ -129,21 +129,20 @@ public final class TargetWatch {
         }
     }
 
-    /** Has the next look come soon. */
     public void ask() {
         asked.release();
     }
 
     /**
-     * Looks at every target, again for what was missing, and whether the objects that have alarms are still there. It waits for no
-     * target that does not answer: that look goes on by itself, and becomes an alarm.
+     * Checks every target, rechecks missing objects, and clears the alarms of deleted ones. The check of an
+     * unresponsive target continues in the background, and eventually raises an alarm.
      */
     public void look() throws ObjectStoreException {
         Set<String> names = new TreeSet<>(targets.names());
         names.addAll(breaker.used());
         missing.keySet().forEach(missed -> names.add(missed.target()));
         try {
-            // One that is under way may have begun before its target was mended.
+            // Let running checks finish first, because they may have begun before a repair.
             await();
             names.forEach(name -> looks.computeIfAbsent(name, this::begin));
             await();
@@ -151,7 +150,7 @@ public final class TargetWatch {
             Thread.currentThread().interrupt();
             return;
         }
-        // One that ends now clears its alarm behind this.
+        // Raise inside the map operation, so that a check that ends now clears the alarm afterwards.
         names.forEach(name -> looks.computeIfPresent(name, (_, look) -> {
             if (nanos.getAsLong() - look.begun >= ALARMING.toNanos()) {
                 alarms.raiseUnreachable("target " + name,
@@ -181,7 +180,7 @@ public final class TargetWatch {
         }
     }
 
-    /** Each target has a thread of its own, since one that hangs must not keep the others from being looked at. */
+    /** Starts a check on its own thread, so that a target that hangs cannot delay the others. */
     private Look begin(String name) {
         long begun = nanos.getAsLong();
         Thread thread = Thread.ofPlatform().daemon().name("tiering-watch-" + name).unstarted(() -> {
@@ -209,19 +208,19 @@ public final class TargetWatch {
         try {
             lookAgain(missed, known);
         } catch (ObjectStoreException e) {
-            LOG.warn("whether {} is still missed cannot be determined now: {}", alarm(missed), e.getMessage());
+            LOG.warn("cannot check now whether {} is still missing: {}", alarm(missed), e.getMessage());
         }
     }
 
-    /** Since when a target owes an answer; empty if it gives them in time, or was not asked. */
+    /** Returns when an overdue health check of the target began; empty if none is overdue. */
     public Optional<Instant> silentSince(String target) {
         return Optional.ofNullable(looks.get(target))
                 .filter(look -> nanos.getAsLong() - look.begun >= SILENT.toNanos()).map(Look::since);
     }
 
     /**
-     * A paused target is asked by the breaker, when its pause is over. Where a look fails, the reads before it count too: each call
-     * to a target that hangs takes minutes.
+     * Checks a target; the breaker probes paused ones itself. On failure, earlier unanswered reads count too, because
+     * each call to a hung target takes minutes.
      */
     private void look(Target target) {
         int reads = Objects.requireNonNullElse(unanswered.remove(target.name()), 0);
@@ -229,7 +228,7 @@ public final class TargetWatch {
             try {
                 target.ownership().prove();
                 breaker.answered(target);
-                // Its alarm goes also when nothing waits to be sent there any more.
+                // This clears the free-space alarm even when no upload is waiting.
                 boolean _ = breaker.hasRoom(target, 0);
                 return;
             } catch (CloudException e) {
@@ -245,7 +244,7 @@ public final class TargetWatch {
         Optional<Subject> subject = known.subject().isPresent() ? known.subject() : subjectOf(missed);
         boolean pointed = subject.isPresent() && pointsTo(subject.get(), missed);
         if (!pointed && isShared(missed)) {
-            // Named after one object, and still needed by others.
+            // The object that the pack is named after has left it, but others may still need it.
             subject = Optional.empty();
         }
         boolean wanted = subject.isPresent() ? pointed : known.read().plus(UNNAMED).isAfter(clock.instant());
@@ -327,7 +326,7 @@ public final class TargetWatch {
                                         copy.etag().orElse(""))));
     }
 
-    /** Empty if the version is gone, also with its bucket. */
+    /** Returns a version's metachunks; empty if it or its bucket is gone. */
     private Optional<List<Metachunks.Metachunk>> metachunks(ContainerRef container, Generation version)
             throws ObjectStoreException {
         return directory.candidates().container(container).isPresent()
@@ -335,7 +334,7 @@ public final class TargetWatch {
                 : Optional.empty();
     }
 
-    /** The same reader, whose failures are heard of here; of a pair also those that the other copy makes good. */
+    /** Wraps a reader so that its failures are reported here, including those that a pair's other mirror hides. */
     public CloudReader watched(String target, CloudReader given) {
         CloudReader reader = given instanceof PairedReader pair
                 ? pair.telling((member, key) -> damaged(TargetRecords.members(target).get(member), key))
@@ -375,8 +374,8 @@ public final class TargetWatch {
     }
 
     /**
-     * Whether a read has missed a copy in a target of a pair, or found other bytes there, since an audit was through. Then the audit
-     * reads all of it: the digest may be in order.
+     * Returns whether a read found this mirror missing or corrupt since the last audit. The audit then reads it in
+     * full, because its digest may still match.
      */
     public boolean hasMissed(String target, CloudKey key) {
         return copies.getOrDefault(target, Set.of()).contains(key);
@@ -388,7 +387,7 @@ public final class TargetWatch {
                 Collectors.mapping(missed -> missed.ref().key(), Collectors.toSet())));
     }
 
-    /** An audit has read the object, so earlier reads say nothing about it any more. */
+    /** Clears an object's failed reads after an audit has verified it. */
     public void verified(String target, CloudKey key) {
         for (Missed missed : List.copyOf(missing.keySet())) {
             if (missed.target().equals(target) && missed.ref().key().equals(key)) {
@@ -398,13 +397,12 @@ public final class TargetWatch {
         }
     }
 
-    /** An audit has proven the copies in a target, or tells itself what is wrong with them. */
+    /** Clears a target's bad mirrors after an audit, which reports any that remain. */
     public void audited(String target) {
         copies.remove(target);
         alarms.clear(copies(target));
     }
 
-    /** The subject of the alarm about copies that reads have missed in a target of a pair. An audit clears it. */
     private static String copies(String target) {
         return "copies in target " + target;
     }
@@ -422,7 +420,7 @@ public final class TargetWatch {
             }
             case CloudException.Unavailable _ -> unanswered.merge(missed.target(), 1, Integer::sum);
             case CloudException.AccessDenied _,CloudException.Refused _,CloudException.OutcomeUnknown _ -> {
-                // A look at the target tells what it is.
+                // The health check diagnoses these failures.
             }
         }
         asked.release();

@@ -12,15 +12,15 @@ public interface Targets {
     /** The open target of this name; empty if there is none, or it cannot be opened now. */
     Optional<Target> find(String name);
 
-    /** The target of this name, if it is another site's and is only read from here. {@link #find} does not answer it. */
+    /** Returns a target that belongs to another site and is read-only here. {@link #find} does not return it. */
     default Optional<Target> findReadOnly(String name) {
         return Optional.empty();
     }
 
-    /** Why no move to a target begins now, and until when; what has begun goes on. */
+    /** Why and until when no new move to a target may start. Running moves continue. */
     record Rest(String reason, Instant until) {}
 
-    /** Empty if moves may begin. */
+    /** Returns the target's current pause; empty if moves may start. */
     default Optional<Rest> rest(String target) {
         return Optional.empty();
     }
@@ -30,12 +30,12 @@ public interface Targets {
         return false;
     }
 
-    /** Those that are looked at from time to time. */
+    /** Returns the names of the targets that periodic tasks check. */
     default List<String> names() {
         return List.of();
     }
 
-    /** Where everything goes that this target holds, if it is to be emptied. Nothing new comes there then. */
+    /** Returns the target's evacuation, if any. An evacuating target accepts no new objects. */
     default Optional<Evacuation> evacuation(String name) {
         return Optional.empty();
     }
@@ -44,12 +44,12 @@ public interface Targets {
     record Evacuation(String to, boolean paused) {
         private static final String REQUEST = "target evacuate ";
 
-        /** Who has objects moved out of a target. */
+        /** Returns the request ID that marks an evacuation's moves. */
         public static String request(String from, String to) {
             return REQUEST + from + " --to " + to;
         }
 
-        /** The target that such a request empties. */
+        /** Extracts the source target from an evacuation's request ID. */
         public static String source(String request) {
             return request.substring(REQUEST.length(), request.indexOf(' ', REQUEST.length()));
         }

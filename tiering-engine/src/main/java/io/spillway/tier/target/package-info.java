@@ -1,6 +1,6 @@
 /**
- * Targets as the engine sees them: found by name, checked by identity, and left alone while they are at fault. How
- * targets are configured and opened is the appliance's concern; what moves to them is not known here.
+ * Targets as the engine sees them: looked up by name, verified by identity, and paused while they fail. The appliance
+ * configures and opens them; other packages decide what moves there.
  */
 @NullMarked
 package io.spillway.tier.target;

@@ -48,7 +48,7 @@ public final class BackupBranches {
             return name.equals(CURRENT);
         }
 
-        /** Says for people whose backups these are. */
+        /** Describes for operators which appliance made these backups. */
         public String origin() {
             return ended.map(time -> "abandoned by a takeover at " + time.truncatedTo(ChronoUnit.SECONDS))
                     .orElse(isCurrent() ? "the copy that owns the target" : "a fenced copy, as far as it remembers");

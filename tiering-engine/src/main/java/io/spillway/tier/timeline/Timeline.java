@@ -100,7 +100,7 @@ public final class Timeline {
         requireUndiverged();
     }
 
-    /** As {@link OwnershipProof#watchForRivals}. */
+    /** Checks for a second writer at most once per interval; see {@link OwnershipProof#watchForRivals}. */
     public void watchForRivals(Duration interval) throws CloudException {
         // The slack keeps a round that comes a moment early from skipping its turn.
         if (host.levels().current().isAtLeast(FormatLevel.V26)
@@ -378,7 +378,7 @@ public final class Timeline {
                 : Optional.empty();
     }
 
-    /** As {@link OwnershipProof#lastAbandonedTerm}. */
+    /** Returns the highest backup term of any abandoned branch. */
     public long lastAbandonedTerm() throws CloudException {
         Optional<Contents> last = observed;
         return (last.isPresent() ? last.get() : observe()).lastAbandonedTerm();

@@ -45,7 +45,7 @@ public final class Timelines {
     private final Supplier<List<TargetRecord>> writable;
     private final Function<String, Optional<Timeline>> opener;
     private final Peers.Service<TimelineCalls> leader;
-    /** Holds one for each target and each takeover since the start. */
+    /** One timeline per target and ownership epoch seen since startup. */
     private final Map<Key, Timeline> timelines = new ConcurrentHashMap<>();
     private final Set<NamespaceName> checked = ConcurrentHashMap.newKeySet();
 

@@ -20,7 +20,7 @@ class AlarmNoticeTest {
             objects of nobody in target t       | warning  | /targets             | orphaned objects
             objects without a copy              | critical | /nodes               | objects are lost
             inventory all of bucket abc         | warning  | /objects/abc/settings | cannot be delivered
-            webhook w, missed events            | warning  | /settings/webhooks   | missed events for good
+            webhook w, missed events            | warning  | /settings/webhooks   | permanently missed events
             locks of protected bucket b in target t | warning | /protection/b     | not locked in target t
             restored copies in target t         | warning  | /targets             | are billed
             something new                       | warning  | /alerts              | something new needs attention

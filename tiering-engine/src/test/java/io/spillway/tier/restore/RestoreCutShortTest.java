@@ -49,7 +49,7 @@ class RestoreCutShortTest {
         }
         assertThat(restoreUntil(point)).as(output()).isEqualTo(RestoringProcess.HALTED);
         assertThatThrownBy(() -> TestNode.open(folder, setup)).isInstanceOf(IOException.class)
-                .hasMessageContaining("cut short");
+                .hasMessageContaining("was interrupted");
         RestoreReport report = LostNode.of(folder, setup.clock()).restore();
         assertThat(report.owner().epoch()).isGreaterThan(former.epoch());
         try (TestNode node = TestNode.open(folder, setup)) {

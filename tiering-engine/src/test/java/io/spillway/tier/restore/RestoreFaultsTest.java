@@ -62,7 +62,7 @@ class RestoreFaultsTest extends RestoreScenario {
             assertThatThrownBy(() -> lost.restore(faults.apply(cloud), "cold"))
                     .isInstanceOf(CloudException.Unavailable.class);
             assertThat(TargetOwnership.of(cloud).owner()).contains(owner);
-            assertThatThrownBy(this::open).isInstanceOf(IOException.class).hasMessageContaining("cut short");
+            assertThatThrownBy(this::open).isInstanceOf(IOException.class).hasMessageContaining("was interrupted");
         }
         assertThat(lost.restore().unusable()).isEmpty();
         try (TestNode node = open()) {

@@ -30,10 +30,10 @@ public final class TransferActivity {
     private static final Logger LOG = LoggerFactory.getLogger(TransferActivity.class);
 
     private static final int PAGE = 1000;
-    /** Counting takes a fiftieth of the time at most. */
+    /** The pause after a count is this multiple of its duration. */
     private static final int REST = 50;
 
-    /** A slower count serves the next request. */
+    /** A request waits this long for the count. A slower count serves the next request. */
     private static final Duration COUNT_WITHIN = Duration.ofMillis(500);
     /** While nothing runs, only the count tells waiting transfers from finished ones. */
     private static final Duration IDLE_COUNT_WITHIN = Duration.ofSeconds(10);
@@ -41,7 +41,10 @@ public final class TransferActivity {
     private final Peers.Service<MeterCalls> others;
     private final Transitions transitions;
     private final Evacuations evacuations;
-    /** The open bytes and those that had arrived then. Unlike the open bytes alone, the sum does not age. */
+    /**
+     * Each transfer's remaining plus finished bytes at the last count. Unlike the remainder alone, this sum does not go
+     * stale.
+     */
     private volatile Map<TransferId, Long> totals = Map.of();
     private volatile long nextCount = System.nanoTime();
     private @Nullable Thread counting;

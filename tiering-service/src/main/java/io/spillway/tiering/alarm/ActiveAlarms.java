@@ -24,7 +24,7 @@ import io.spillway.tiering.target.admin.TargetAdministration;
 public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, AccountKeys keys, Clock clock) {
     private static final String TARGET = "target ";
 
-    /** Worst first. */
+    /** Lists the active alarms, the most severe first. */
     public List<AlarmNotice> list(ClusterStatus status, Optional<TierStatistics.Count> count) {
         List<Alarm> alarms = raised(status, count);
         Set<String> failing = alarms.stream().flatMap(alarm -> target(alarm).stream()).collect(Collectors.toSet());

@@ -8,7 +8,7 @@ import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.job.StoredJob;
 import io.spillway.tier.backup.BackupReport;
 
-/** A backup of the whole directory to a target. It is stored as CBOR. One that its target has ended early is done, and has a problem. */
+/** A full metadata backup job, stored as CBOR. If a target failure stops it early, it is done and has a problem. */
 public record BackupRun(String id, String target, Instant begun, JobState state, Optional<String> problem, long sent,
         long unchanged, long bytes,
         List<BackupReport.Failure> failures, Optional<String> failedCheck) implements StoredJob<BackupRun> {

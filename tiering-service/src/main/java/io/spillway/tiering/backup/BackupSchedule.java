@@ -16,11 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * When each target gets its next backup of everything. All nodes know when the last one was, so that neither a restart nor another
- * node that leads forgets or repeats one; however many were missed, one makes up for them.
+ * Schedules each target's full backups. The last backup's time is replicated, so restarts and leader changes neither
+ * skip nor repeat one. One backup makes up for any number of missed ones.
  */
 public final class BackupSchedule {
-    /** After a backup that failed, unless they are due more often anyway. */
+    /** The delay after a failed backup, unless the backup interval is shorter. */
     private static final Duration RETRY = Duration.ofHours(1);
     private static final RowCodec<Instant> LAST = RowLayout.LAST_BACKUP.ofTime();
     private static final RowCodec<Instant> SEEN = RowLayout.TARGET_SEEN.ofTime();
@@ -57,12 +57,12 @@ public final class BackupSchedule {
         }));
     }
 
-    /** The first backup of a new target is due after one interval: what moves there takes its own backup along. */
+    /** A new target's first backup is due after one interval, because moves back up their own metadata. */
     public synchronized Turn of(String target) {
         Optional<Instant> last = last(target);
         Instant from = last.orElseGet(() -> seen(target));
         Instant now = now();
-        // A clock that was ahead and was set back has written a time that says nothing.
+        // A time in the future comes from a clock that was set back, and is ignored.
         Instant next = from.isAfter(now) ? now : from.plus(every);
         Instant retry = retries.getOrDefault(target, next);
         return new Turn(last, retry.isAfter(next) && !retry.isAfter(now.plus(RETRY)) ? retry : next);
@@ -82,7 +82,7 @@ public final class BackupSchedule {
         return !of(target).next().isAfter(clock.instant());
     }
 
-    /** A whole backup was made, whoever asked for it. */
+    /** Records a complete backup, whether scheduled or manual. */
     synchronized void made(String target, Instant begun) {
         retries.remove(target);
         keep(LAST, target, begun.truncatedTo(ChronoUnit.SECONDS));
@@ -96,7 +96,7 @@ public final class BackupSchedule {
         try {
             rows.in(texts).put(target, time);
         } catch (ObjectStoreException e) {
-            LOG.warn("the time of a backup cannot be kept, so the next one may come early: {}", e.toString());
+            LOG.warn("Cannot store the backup time, so the next backup may run early: {}", e.toString());
         }
     }
 

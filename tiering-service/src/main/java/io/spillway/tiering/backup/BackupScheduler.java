@@ -40,11 +40,10 @@ import org.slf4j.LoggerFactory;
 public final class BackupScheduler extends JobRunner<BackupRun> {
     private static final RowCodec<BackupRun> ROWS = RowLayout.BACKUP_JOB
             .of((_, text) -> Cbor.parse(text, BackupRun.class), Cbor::text);
-    /** Whoever asked looks soon; each keeps a report with a line for each container that failed. */
+    /** Few jobs are kept, because each has a report with a line for every failed container. */
     private static final int REMEMBERED = 16;
-    /** More at once to one target are a script that has lost its way. */
+    /** More queued backups to one target suggest a runaway script. */
     private static final int WAITING = 4;
-    /** How late a backup by the clock may be. */
     private static final Duration LOOK = Duration.ofMinutes(1);
     private static final Duration CLOSING = Duration.ofSeconds(4);
     private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
@@ -55,10 +54,10 @@ public final class BackupScheduler extends JobRunner<BackupRun> {
     private final RestoreCheck check;
     private final Stamps atStart;
     private final Supplier<Object> settingsStamp;
-    /** What each target is known to have. */
+    /** The revisions of settings and keys that were last backed up to each target. */
     private final Map<String, Stamps> sent = new ConcurrentHashMap<>();
     private Optional<PeriodicTask> timer = Optional.empty();
-    /** By target, the threads that send changed settings. */
+    /** Holds, for each target, the thread that uploads changed settings. */
     private final Map<String, Thread> sending = new ConcurrentHashMap<>();
 
     private record Stamps(Object settings, Object keys) {}
@@ -76,7 +75,7 @@ public final class BackupScheduler extends JobRunner<BackupRun> {
         this.schedule = schedule;
     }
 
-    /** Also begins to look for backups that are due by the clock. */
+    /** Also starts the timer for scheduled backups. */
     @Override
     public synchronized void start() {
         super.start();
@@ -143,7 +142,7 @@ public final class BackupScheduler extends JobRunner<BackupRun> {
         return check.passed(target);
     }
 
-    /** How long ago that was; without a success, how long the target is known. */
+    /** Returns the time since the last successful restore check, or since the target was first seen. */
     public Duration checkAge(String target) {
         return Duration.between(lastCheck(target).orElseGet(() -> schedule.seen(target)), host().clock().instant());
     }
@@ -210,7 +209,7 @@ public final class BackupScheduler extends JobRunner<BackupRun> {
                 run.throttle().check();
                 run.report(job -> job.with(soFar, Optional.empty()));
             }).orElseThrow(() -> new TierException(
-                    "target " + target + " cannot be opened now; spillway target list tells why"));
+                    "target " + target + " cannot be opened now; spillway target list shows why"));
             complete = report.complete();
             failedCheck = complete ? check.run(target, now) : Optional.empty();
         } finally {

@@ -70,7 +70,9 @@ public final class RestoreCheck {
         targets.keys(target).orElseThrow(() -> new IOException("the target was removed")).bringAll();
     }
 
-    /** Changes when the copies of keys in targets have to, which the other site can bring about too. */
+    /**
+     * Returns a value that changes whenever the keys in targets need updating, including by the other site's action.
+     */
     Object keyStamp() {
         return List.of(keys.recovery(), keys.destroyedAtEitherSite());
     }

@@ -37,7 +37,7 @@ import io.spillway.tiering.target.OpenTargets;
 
 /** Estimates the cost of proposed and active policies over the current objects. */
 public final class CostEstimates implements AutoCloseable {
-    /** A bill of what is in force is made again when it is older than this, and somebody asks for it. */
+    /** An older forecast of the active policies is recomputed on the next request. */
     private static final Duration FRESH = Duration.ofMinutes(15);
     /** A new appliance changes quickly, and takes no time to scan. */
     private static final int FEW = 100_000;
@@ -51,22 +51,20 @@ public final class CostEstimates implements AutoCloseable {
     private final LongSupplier free;
     private final Clock clock;
     private final BackgroundScans<Subject, Bill> reads;
-    /** Apart from the others, so that those push no outlook out. */
+    /** Forecasts have their own scans, so that other estimates do not evict them. */
     private final BackgroundScans<Subject, Bill> outlooks;
     private Optional<Made> outlook = Optional.empty();
-    /** The prices and versions that the outlook is of. */
+    /** The price revision and policy versions from which the forecast was computed. */
     private List<String> foreseen = List.of();
 
-    /** What a bill is of. */
+    /** The policy and assumptions of an estimate. */
     public record Subject(String policy, Terms terms) {}
 
-    /** A bill, and how far it is. */
+    /** A cost estimate and its progress. */
     public record Made(String id, Subject subject, State<Bill> state) {}
 
     /**
-     * Makes bills over the catalogue.
-     *
-     * @param free bytes on the disks here
+     * @param free the free bytes on local disks
      * @param turn see {@link BackgroundScans}
      */
     public CostEstimates(PolicyRegistry policies, PriceCatalog prices, OpenTargets targets, RunConditions conditions,
@@ -82,7 +80,7 @@ public final class CostEstimates implements AutoCloseable {
         this.outlooks = new BackgroundScans<>("policy-outlook", turn);
     }
 
-    /** Begins the bill of a policy's text, which may name targets that are not there yet. */
+    /** Starts estimating a policy's text, which may name targets that do not exist yet. */
     public Made begin(NamespaceName namespace, String text, BillRequest request) throws TierException {
         Terms terms = terms(request);
         return switch (policies.check(namespace, text, request.targets().keySet(),
@@ -106,7 +104,6 @@ public final class CostEstimates implements AutoCloseable {
                 policy.protect().target().stream())).toList();
     }
 
-    /** Ends a bill that nobody waits for any more. */
     public void forget(String id) {
         reads.forget(id);
     }
@@ -115,7 +112,10 @@ public final class CostEstimates implements AutoCloseable {
         return reads.find(id).map(CostEstimates::made);
     }
 
-    /** What the policies in force will move and cost, if data comes as it did lately. The one before is answered while a new one is made. */
+    /**
+     * Forecasts the active policies' moves and cost at the recent growth rate. The call that starts a refresh returns
+     * the previous forecast, if its inputs are unchanged.
+     */
     public synchronized Made outlook() throws TierException {
         Optional<Made> latest = outlook.flatMap(made -> outlooks.find(made.id())).map(CostEstimates::made);
         List<String> now = Stream
@@ -140,7 +140,7 @@ public final class CostEstimates implements AutoCloseable {
         return latest.orElseThrow();
     }
 
-    /** The policies in force, and the buckets that none governs: data that comes there fills the disks as well. */
+    /** Covers the active policies and also buckets without one, whose growth fills the disks too. */
     private List<PolicyBill> everything(Terms terms) {
         List<PolicyVersion> inForce = policies.running().stream()
                 .filter(version -> !version.policy().applies().beside()).toList();
@@ -155,7 +155,7 @@ public final class CostEstimates implements AutoCloseable {
         return bills;
     }
 
-    /** When the disks are full, by a bill of {@link #outlook}. */
+    /** Predicts when the disks will be full, from a result of {@link #outlook}. */
     public Room room(Made made, Bill bill) {
         return Room.of(bill, made.subject().terms().from(), free.getAsLong());
     }
@@ -189,7 +189,10 @@ public final class CostEstimates implements AutoCloseable {
                                 + " and its bucket's policy would move counts twice, so the cost may be lower and the disks full sooner"));
     }
 
-    /** Nobody knows how well objects to come are compressed, so a bill counts them in full, and says what became of others. */
+    /**
+     * Returns notes on each target's observed compression. Estimates use uncompressed sizes, because future ratios are
+     * unknown.
+     */
     private List<String> compressed(Bill bill) {
         List<String> notes = new ArrayList<>();
         bill.rules().stream().filter(rule -> rule.action() instanceof Action.Tier).map(RuleBill::target).distinct()
@@ -205,10 +208,10 @@ public final class CostEstimates implements AutoCloseable {
     }
 
     /**
-     * One of several bills that are made one after the other.
+     * Reports the progress of one of several consecutive estimates.
      *
-     * @param before objects that were looked at for the others
-     * @param alone whether its estimate is one of the whole
+     * @param before the objects scanned by the earlier ones
+     * @param alone whether it is the only one
      */
     private record Part(BackgroundScans.Course<Bill> whole, long before, boolean alone) implements PolicyBill.Course {
         @Override

@@ -42,7 +42,7 @@ public final class Insights implements AutoCloseable {
     /** Bounded by the scans that {@link BackgroundScans} remembers. */
     private final Map<Selection, Scan> latest = new HashMap<>();
 
-    /** One bucket, or all of a namespace. */
+    /** Selects one bucket, or all buckets of a namespace. */
     public record Selection(NamespaceName namespace, Optional<ContainerName> bucket) {
         boolean includes(Candidates.ContainerEntry entry) {
             return namespace.contains(entry.account()) && bucket.map(entry.name()::equals).orElse(true);

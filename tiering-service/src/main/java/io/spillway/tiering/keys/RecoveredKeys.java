@@ -29,11 +29,11 @@ import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tiering.keys.TargetKeys.Encryption;
 
 /**
- * The keys of a lost node, opened with its recovery key out of what a target holds.
+ * A lost node's keys, unwrapped from a target with the recovery key.
  *
- * @param owners whose each key is
- * @param destroyed the ids of keys whose accounts were shredded
- * @param there whether anything in this target is encrypted; its keys may be for others
+ * @param owners the owner of each key
+ * @param destroyed the IDs of shredded accounts' keys
+ * @param there whether this target itself is encrypted; it may also hold keys for other targets
  */
 public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String> owners, Set<String> destroyed,
         Encryption there)
@@ -41,19 +41,19 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
             EncryptionKeys {
     private static final int PAGE = 1000;
 
-    /** What is done where keys are, and the operator has no recovery key. */
+    /** What a restore does if the target holds keys but no recovery key is given. */
     public enum Missing {
         REFUSED,
-        /** What is encrypted in other targets is given up. */
+        /** The restore proceeds, and abandons encrypted objects in other targets. */
         ACCEPTED
     }
 
     /**
-     * Opens all that can be. A copy that cannot was left by a change that broke off, or is not the node's.
+     * Unwraps every key that it can. The others are foreign, or left by an interrupted change.
      *
-     * @param name of the target, as the operator has typed it
-     * @param given empty if the operator has named none
-     * @throws CredentialsException if there are keys and none is given, or this one opens nothing
+     * @param name the target's name as the operator gave it
+     * @param given the recovery key, if any
+     * @throws CredentialsException if a recovery key is needed but is missing or wrong
      */
     public static RecoveredKeys in(CloudReader target, String name, ClusterId cluster, Optional<RecoveryKey> given,
             Missing missing)
@@ -112,7 +112,7 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
                 || missing == Missing.REFUSED && !gone.contains(copy.id()) && find(copy.id()).isEmpty());
     }
 
-    /** Whether the lost node itself says that it did not encrypt there. */
+    /** Whether the lost node's signed key files say that this target is unencrypted. */
     public boolean isKnownToBePlain() {
         return key.isPresent() && there == Encryption.OFF;
     }
@@ -141,7 +141,7 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
                     StandardCharsets.US_ASCII).split("\n", 2);
             owners.put(new EncryptionKey(copy.id(), HexFormat.of().parseHex(opened[1])), opened[0]);
         } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
-            // What is encrypted with it is told one by one.
+            // Objects that need this key are reported individually later.
         }
     }
 

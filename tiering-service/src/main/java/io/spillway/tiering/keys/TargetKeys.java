@@ -37,10 +37,10 @@ import io.spillway.tier.target.OwnershipProof;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The keys for one target, which has a wrapped copy of each before anything there is encrypted with it. */
+/** Provides one target's encryption keys, and uploads each key, wrapped, before it is used there. */
 public final class TargetKeys implements EncryptionKeys {
     private static final int PAGE = 1000;
-    /** Somebody may have removed copies; a busy node backs its namespace up after each release. */
+    /** Wrapped keys may be deleted from the target, but namespace backups are too frequent to check at each one. */
     private static final Duration LOOK_EVERY = Duration.ofHours(1);
     private static final Logger LOG = LoggerFactory.getLogger(TargetKeys.class);
 
@@ -50,7 +50,7 @@ public final class TargetKeys implements EncryptionKeys {
     private final ClusterId cluster;
     private final String target;
     private final Encryption encryption;
-    /** The copies that stand there as they should, since all were last looked at: one for each account. */
+    /** The keys known to be in the target since the last full check, about one per account. */
     private final Set<AccountKeys.Kept> brought = ConcurrentHashMap.newKeySet();
     private volatile long nextLook = System.nanoTime();
 
@@ -64,7 +64,7 @@ public final class TargetKeys implements EncryptionKeys {
         }
     }
 
-    /** @param ownership proven before anything is changed there: another node may have taken the target over */
+    /** @param ownership verified before each change, because another node may have taken the target over */
     public TargetKeys(AccountKeys keys, CloudStore store, OwnershipProof ownership, ClusterId cluster,
             String target, Encryption encryption) {
         this.target = target;
@@ -81,7 +81,7 @@ public final class TargetKeys implements EncryptionKeys {
         return of(account.value());
     }
 
-    /** Asked for at each backup of the namespace: then new keys come to plain targets too. */
+    /** Each namespace backup calls this, which also uploads new keys to unencrypted targets. */
     @Override
     public Optional<EncryptionKey> ofNamespace() throws CloudException, IOException {
         if (System.nanoTime() - nextLook >= 0) {
@@ -109,7 +109,7 @@ public final class TargetKeys implements EncryptionKeys {
         bringOnce(keys.of(account.value()));
     }
 
-    /** A plain target needs them too, before it receives objects or backups that depend on them. */
+    /** Even an unencrypted target needs the SSE keys before it receives objects or backups that depend on them. */
     private void bringSseKeys(AccountName account) throws CloudException, IOException {
         for (AccountKeys.Kept kept : keys.sseKeys(account)) {
             bringOnce(kept);
@@ -152,9 +152,8 @@ public final class TargetKeys implements EncryptionKeys {
     }
 
     /**
-     * Makes sure that every key's copy stands there, in a plain target too: its backups name objects in others, which
-     * whoever restores from there wants to read. Copies of destroyed keys go, and those for a former recovery key once the
-     * new one is confirmed.
+     * Uploads all wrapped keys, even to an unencrypted target, whose backups may refer to encrypted ones. Deletes
+     * destroyed keys, and those wrapped for a former recovery key once the new one is confirmed.
      */
     @Override
     public void bringAll() throws CloudException, IOException {
@@ -174,7 +173,7 @@ public final class TargetKeys implements EncryptionKeys {
         for (ExactRef copy : copies(WrappedKey.folder(cluster))) {
             String name = copy.key().value();
             String id = WrappedKey.id(copy.key());
-            // A key that is not here may have been lost with its file; its copies are all that is left of it.
+            // A key that is missing locally may survive only in the target, so it stays.
             boolean former = recovery.get().confirmed().isPresent()
                     && (keys.find(id).isPresent() || destroyed.contains(id))
                     && !name.endsWith(recovery.get().publicHalf().mark());
@@ -251,17 +250,17 @@ public final class TargetKeys implements EncryptionKeys {
     private void bring(AccountKeys.Kept kept) throws CloudException, IOException {
         AccountKeys.Recovery recovery = keys.wrapping()
                 .filter(now -> now.publicHalf().equals(kept.recovery()))
-                .orElseThrow(() -> new IOException("the recovery key was renewed meanwhile; this is tried again"));
+                .orElseThrow(() -> new IOException("the recovery key was rotated during the upload, which will be retried"));
         WrappedKey copy = new WrappedKey(kept.key().id(), kept.recovery(), target, encryption, kept.wrapped());
         put(copy, recovery);
         if (keys.find(copy.id()).isEmpty()) {
             remove(copy.id());
-            throw new IOException("the encryption key was destroyed while its copy was brought");
+            throw new IOException("the encryption key was destroyed while it was being uploaded");
         }
         brought.add(kept);
     }
 
-    /** A node that is restored from here then removes the key from targets that were away when it was destroyed. */
+    /** The tombstone lets a restored node delete the key from targets that were offline when it was destroyed. */
     private void tellDestroyed(String id, AccountKeys.Recovery recovery) throws CloudException, IOException {
         put(new WrappedKey(id, recovery.publicHalf(), target, encryption, ""), recovery);
     }
@@ -328,7 +327,7 @@ public final class TargetKeys implements EncryptionKeys {
         }
     }
 
-    /** A copy that is locked stays, and nothing else waits for it. */
+    /** Only logs a failure, so that a locked key file blocks nothing. */
     private void remove(ExactRef copy) throws CloudException {
         for (Removal removal : store.delete(List.of(copy))) {
             if (removal instanceof Removal.Failed(ExactRef _, CloudException reason)) {
@@ -337,7 +336,7 @@ public final class TargetKeys implements EncryptionKeys {
         }
     }
 
-    /** All versions, the newest of each name first. */
+    /** Lists all versions under the prefix, the newest of each key first. */
     private List<ExactRef> copies(String prefix) throws CloudException {
         List<ExactRef> copies = new ArrayList<>();
         for (Listing.Item item : store.listAll(prefix, PAGE)) {

@@ -17,15 +17,15 @@ import io.spillway.keys.RecoveryKey.PublicHalf;
 import io.spillway.tiering.keys.TargetKeys.Encryption;
 
 /**
- * A key as a target holds it, under a name that tells its id and whom it is wrapped for. It is signed, so that nobody who
- * may only write to the bucket can have a restored node take over a key of his own, destroy one, or stop encrypting.
+ * A key file in a target, named by key ID and recovery key. It is signed, so that write access to the bucket cannot
+ * make a restored node adopt a key, destroy one, or stop encrypting.
  *
- * @param target the name of the one that it was written to; a copy out of a plain target must not pass in an encrypted one
- * @param there whether new bytes in this target are encrypted; its keys may be for others
- * @param wrapped for the recovery key, in hex; empty if this tells that the key was destroyed
+ * @param target the target's name, so that a file cannot be replayed in another target
+ * @param there whether new data in this target is encrypted
+ * @param wrapped the wrapped key in hex; empty for a destroyed key's tombstone
  */
 record WrappedKey(String id, PublicHalf recovery, String target, Encryption there, String wrapped) {
-    /** Many times what a copy has: anything longer is none, and is not read into memory. */
+    /** Real key files are far smaller, so larger objects are not read. */
     static final int MOST_BYTES = 16 << 10;
     static final String DESTROYED = "destroyed-";
 
@@ -33,18 +33,18 @@ record WrappedKey(String id, PublicHalf recovery, String target, Encryption ther
         return wrapped.isEmpty();
     }
 
-    /** The id of the key that a name in the folder is about. */
+    /** Extracts the key ID from a key file's name. */
     static String id(CloudKey name) {
         String file = name.value().substring(name.value().lastIndexOf('/') + 1).replaceFirst("^" + DESTROYED, "");
         return file.substring(0, Math.max(0, file.indexOf('-')));
     }
 
-    /** Where a target has the copies of a cluster. */
+    /** Returns the prefix of a cluster's key files. */
     static String folder(ClusterId cluster) {
         return cluster + "/keys/";
     }
 
-    /** All copies of one key. */
+    /** Returns the prefix of one key's files. */
     static String folder(ClusterId cluster, String id) {
         return folder(cluster) + id + "-";
     }
@@ -60,10 +60,10 @@ record WrappedKey(String id, PublicHalf recovery, String target, Encryption ther
     }
 
     /**
-     * Reads what {@link #encode} wrote.
+     * Parses a key file.
      *
-     * @param signing empty if nobody can say whether it is genuine
-     * @return empty if it is not, or is for another recovery key
+     * @param signing the signing key; empty to skip verification
+     * @return empty if the file is malformed, forged, or for another recovery key
      */
     static Optional<WrappedKey> decode(CloudKey name, String text, Optional<byte[]> signing) {
         try {

@@ -11,13 +11,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Work that reads every object of some buckets in the background, while a person waits for what it finds.
+ * Runs bucket scans in the background, and keeps their progress and results for users to poll.
  *
- * @param <S> what the work is about
- * @param <T> what it finds
+ * @param <S> the subject of a scan
+ * @param <T> its result
  */
 public final class BackgroundScans<S, T> implements AutoCloseable {
-    /** A person looks at one or two; each takes some kilobytes. */
+    /** Users follow only one or two scans, and each takes a few kilobytes. */
     private static final int REMEMBERED = 16;
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundScans.class);
 
@@ -31,18 +31,18 @@ public final class BackgroundScans<S, T> implements AutoCloseable {
         }
     };
 
-    /** @param turn held by whoever reads: several would only slow each other and the clients */
+    /** @param turn serialises scans, which would otherwise slow each other and the clients */
     public BackgroundScans(String name, Lock turn) {
         this.name = name;
         this.turn = turn;
     }
 
-    /** How far a work is. */
+    /** The progress or outcome of a scan. */
     public sealed interface State<T> {
         /**
-         * Still at work.
+         * The scan is still running.
          *
-         * @param estimate what it will find, as far as that can be told already
+         * @param estimate a preliminary result, if there is one
          */
         record Looking<T>(long objects, Optional<T> estimate) implements State<T> {}
 
@@ -53,18 +53,18 @@ public final class BackgroundScans<S, T> implements AutoCloseable {
 
     public record Read<S, T>(String id, S subject, State<T> state) {}
 
-    /** Reads the objects, and tells how far it is. */
+    /** Scans the objects, reports progress, and returns the result. */
     public interface Work<T> {
         T find(Course<T> course) throws ObjectStoreException;
     }
 
-    /** What a work is told while it goes on, and tells. */
+    /** Receives a scan's progress, and tells it when to stop. */
     public interface Course<T> {
         void looked(long objects);
 
         void estimated(T estimate);
 
-        /** Asked before each page. */
+        /** The scan checks this before each page. */
         boolean goesOn();
     }
 
@@ -87,7 +87,7 @@ public final class BackgroundScans<S, T> implements AutoCloseable {
             looked(0);
         }
 
-        /** Nobody can ask any more for a work that others have pushed out. */
+        /** An evicted scan stops, because nobody can fetch its result. */
         @Override
         public boolean goesOn() {
             return !closed && find(begun.id()).isPresent();
@@ -129,7 +129,7 @@ public final class BackgroundScans<S, T> implements AutoCloseable {
         }
     }
 
-    /** Ends a work that nobody will ask for again. */
+    /** Stops a scan and discards its result. */
     public void forget(String id) {
         synchronized (reads) {
             reads.remove(id);

@@ -37,14 +37,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The S3 lifecycle configurations of buckets, as policies that stand beside the buckets' own ones. The policy of bucket
- * {@code logs} is called {@code s3-lifecycle:logs}, which no other policy can be.
+ * Compiles buckets' S3 lifecycle configurations into policies that apply alongside their regular ones. That of bucket
+ * {@code logs} has the reserved name {@code s3-lifecycle:logs}.
  */
 public final class BucketLifecycles {
-    /** The name of the runs, each of which is about all buckets. */
+    /** The policy name of lifecycle runs, each of which covers all buckets. */
     public static final String NAME = "s3-lifecycle";
     private static final String PREFIX = Policy.LIFECYCLE;
-    /** Policies that are kept compiled. More buckets have theirs compiled again at each run. */
+    /** Lifecycles beyond the cache's size are recompiled at each run. */
     private static final int KEPT = 1000;
     private static final Logger LOG = LoggerFactory.getLogger(BucketLifecycles.class);
 
@@ -56,7 +56,7 @@ public final class BucketLifecycles {
     private final Cache<ContainerRef, Compiled> compiled = Caffeine.newBuilder().maximumSize(KEPT)
             .executor(Runnable::run).build();
 
-    /** What a policy was made of, and the policy; empty if there is nothing to do. */
+    /** A compiled lifecycle with its inputs. The policy is empty if it has nothing to do. */
     private record Compiled(long change, String beside, Set<String> closed, Instant midnight,
             Optional<PolicyVersion> policy) {}
 
@@ -93,7 +93,7 @@ public final class BucketLifecycles {
         }
     }
 
-    /** Since when the configuration of a bucket rests; by {@link #NAME}, since when all do. */
+    /** Returns when a bucket's lifecycle was paused, or for {@link #NAME}, when all were. */
     Optional<Instant> pausedSince(String policy) {
         return isOne(policy)
                 ? containers.findContainer(new ContainerName(policy.substring(PREFIX.length()))).flatMap(
@@ -102,13 +102,13 @@ public final class BucketLifecycles {
                         .map(LifecyclePause::since).findFirst();
     }
 
-    /** Since when the bucket's configuration rests, alone or with others; empty if it does not. */
+    /** Returns the start of the earliest pause that covers the bucket, if any. */
     public Optional<Instant> pausedSince(ContainerEntry bucket) {
         return records.lifecyclePauses().stream().filter(pause -> pause.covers(bucket.account(), bucket.ref()))
                 .map(LifecyclePause::since).min(Comparator.naturalOrder());
     }
 
-    /** Whose configurations rest, in words. */
+    /** Describes each lifecycle pause for display. */
     public List<String> paused() {
         return records.lifecyclePauses().stream().map(pause -> words(pause) + ", since "
                 + pause.since().truncatedTo(ChronoUnit.SECONDS)).toList();
@@ -125,15 +125,15 @@ public final class BucketLifecycles {
                 .or(() -> pause.account().map(account -> "all buckets of account " + account)).orElse("all buckets");
     }
 
-    /** Lets the configurations rest of one bucket, of an account's buckets, or of all. Clients can still change them. */
+    /** Pauses the lifecycles of one bucket, one account or all buckets. Clients can still edit them. */
     public void pause(Optional<AccountName> account, Optional<ContainerName> bucket) throws TierException {
         records.pause(meant(account, bucket));
     }
 
     /**
-     * Ends what {@link #pause} has begun with the same buckets. What was due meanwhile is done at the next midnight.
+     * Ends the pause with exactly this scope. Overdue actions run at the next midnight.
      *
-     * @return the other pauses that some of these buckets are under, each with the command that ends it
+     * @return the other pauses that still cover some of these buckets, each with its resume command
      */
     public List<String> resume(Optional<AccountName> account, Optional<ContainerName> bucket) throws TierException {
         LifecyclePause meant = meant(account, bucket);
@@ -143,11 +143,11 @@ public final class BucketLifecycles {
                 .filter(other -> meet(meant, other))
                 .map(other -> words(other) + ", since " + other.since().truncatedTo(ChronoUnit.SECONDS)
                         + "; end it with: "
-                        + ending(other))
+                        + resumeCommand(other))
                 .toList();
     }
 
-    /** Whether a bucket may be under both. */
+    /** Whether both pauses may cover the same bucket. */
     private boolean meet(LifecyclePause one, LifecyclePause other) {
         return one.container().isPresent() && other.container().isPresent()
                 ? one.container().equals(other.container())
@@ -159,23 +159,23 @@ public final class BucketLifecycles {
                 .map(found -> found.account()));
     }
 
-    private String ending(LifecyclePause pause) {
+    private String resumeCommand(LifecyclePause pause) {
         return "spillway policy resume " + NAME + pause.container().flatMap(containers::findContainer)
                 .map(found -> ":" + found.name()).or(() -> pause.account().map(account -> " --account " + account))
                 .orElse("");
     }
 
-    /** The commands that let the lifecycle of this policy go on, all of which are needed; none if it is not paused. */
+    /** Returns all the commands needed to resume this lifecycle; none if it is not paused. */
     public List<String> ending(String policy) {
         return containers.findContainer(new ContainerName(policy.substring(PREFIX.length()))).stream()
                 .flatMap(found -> records.lifecyclePauses().stream()
                         .filter(pause -> pause.covers(found.account(), found.ref())))
-                .map(this::ending).toList();
+                .map(this::resumeCommand).toList();
     }
 
     /**
-     * After how many days rules of the bucket abort an upload that is not complete, by the rule's name. They concern no object, so
-     * they stand in no policy.
+     * Returns each rule's days until incomplete uploads are aborted. These rules affect no object, so they are not part
+     * of the policy.
      */
     public SortedMap<String, Integer> aborts(ContainerEntry bucket) throws ObjectStoreException {
         SortedMap<String, Integer> aborts = new TreeMap<>();
@@ -200,7 +200,7 @@ public final class BucketLifecycles {
         return new LifecyclePause(account, bucket, clock.instant().truncatedTo(ChronoUnit.MILLIS));
     }
 
-    /** What the bucket's configuration does at that time, beside the bucket's policy; empty if that is nothing. */
+    /** Returns the bucket's lifecycle as a policy at the given time; empty if it has nothing to do. */
     public Optional<PolicyVersion> of(ContainerEntry bucket, Instant now) throws ObjectStoreException {
         Optional<StoredLifecycle> stored = candidates.lifecycle(bucket.ref());
         if (stored.isEmpty()) {
@@ -236,7 +236,7 @@ public final class BucketLifecycles {
                         + String.join(" ", closed))));
     }
 
-    /** The storage classes to which the account's rules may move nothing now, though they once might. */
+    /** Returns the lifecycle's storage classes whose targets the account may no longer use. */
     private List<String> closed(ContainerEntry bucket, Lifecycle lifecycle) {
         return lifecycle.storageClasses().stream()
                 .filter(name -> !policies.isOpenTo(bucket.account().value(),
@@ -252,7 +252,7 @@ public final class BucketLifecycles {
                         .formatted(bucket.name(), target, bucket.account(), target, bucket.account()));
     }
 
-    /** What to know of buckets whose rules move nothing, since their target is being emptied: a reason for each target. */
+    /** Returns a warning for each target that lifecycle rules name but that is being evacuated. */
     List<String> goingNowhere() {
         SortedMap<String, List<ContainerName>> waiting = new TreeMap<>();
         for (ContainerEntry bucket : buckets()) {
@@ -260,7 +260,7 @@ public final class BucketLifecycles {
                 of(bucket, clock.instant()).stream().flatMap(version -> policies.emptied(version.policy()))
                         .forEach(target -> waiting.computeIfAbsent(target, _ -> new ArrayList<>()).add(bucket.name()));
             } catch (ObjectStoreException e) {
-                // The next run of the lifecycles tells of it.
+                // The next lifecycle run reports the error.
                 LOG.warn("where lifecycle rules of bucket {} move objects cannot be determined now: {}", bucket.name(),
                         e.getMessage());
             }
@@ -275,7 +275,7 @@ public final class BucketLifecycles {
                 .toList();
     }
 
-    /** A policy of this kind changes with the configuration, with a date in it, and with the bucket's own policy. */
+    /** Hashes the inputs, so that the version changes with the configuration, its dates and the bucket's own policy. */
     private static long number(String madeOf) {
         CRC32 sum = new CRC32();
         sum.update(madeOf.getBytes(StandardCharsets.UTF_8));

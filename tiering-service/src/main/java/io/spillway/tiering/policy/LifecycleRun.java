@@ -18,7 +18,7 @@ import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.run.RunCourse;
 import io.spillway.tier.run.RunRequest;
 
-/** One run over the buckets that have an S3 lifecycle configuration, each judged by its own. Its report is that of all. */
+/** One run of all buckets' S3 lifecycle configurations, with a combined report. */
 final class LifecycleRun {
     /** Rules that a report names; those of further buckets are only counted as objects. */
     private static final int MOST_RULES = 200;
@@ -35,7 +35,7 @@ final class LifecycleRun {
     private long passed;
     private long staying;
 
-    /** @param before what it had found when it was cut short */
+    /** @param before the partial report of an interrupted run */
     LifecycleRun(TieringEngine engine, BucketLifecycles lifecycles, Instant instant, RunRequest.Reach reach,
             RunReport before, BooleanSupplier goesOn) {
         this.engine = engine;
@@ -46,7 +46,7 @@ final class LifecycleRun {
         add("", before);
     }
 
-    /** Plans what is due in one bucket, if it has a configuration. A bucket that cannot be read is told as a problem and passed over. */
+    /** Plans one bucket's due actions. An unreadable bucket is reported and skipped. */
     RunReport container(ContainerEntry container) {
         try {
             plan(container);

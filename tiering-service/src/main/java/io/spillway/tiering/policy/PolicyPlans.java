@@ -44,13 +44,12 @@ import io.spillway.tiering.cost.promise.Promises;
 import io.spillway.tiering.policy.BackgroundScans.State;
 
 /**
- * Changes of policies: each is planned first, so that its author sees what it would do, and can then be put in force as it
- * was shown. What changed in between is noticed.
+ * Previews policy changes, and applies them only if the active policies and affected buckets are still as they were
+ * shown.
  */
 public final class PolicyPlans implements AutoCloseable {
-    /** So many buckets are named of those that the brake will hold. */
     private static final int BUCKETS = 5;
-    /** Of the restores that moves ask for. */
+    /** The retrieval tier of the archive restores that moves request. */
     private static final String SPEED = "bulk";
 
     private final TieringEngine engine;
@@ -80,19 +79,19 @@ public final class PolicyPlans implements AutoCloseable {
     }
 
     /**
-     * A change of one policy that was planned.
+     * A planned change to one policy.
      *
-     * @param text that would be in force; empty when the policy is to end
-     * @param basis what the plan stands on, see {@link #basis}
-     * @param pool what the plan has found of the pool's level
+     * @param text the new text; empty to remove the policy
+     * @param basis the state that the plan assumes
+     * @param pool the plan's note on the pool's fill level
      */
     public record Change(String policy, Optional<String> text, PolicyPlan plan, Basis basis,
             AtomicReference<Optional<String>> pool) {}
 
-    /** A plan, and how far it is. */
+    /** A plan and its progress. */
     public record Planned(String id, Change change, State<Found> state) {}
 
-    /** What must be the same when the plan is put in force: the policies in force, and the buckets that it concerns. */
+    /** Holds the active policies and the affected buckets, which must be unchanged when the plan is applied. */
     public record Basis(Map<String, Long> inForce, Buckets buckets) {}
 
     /**
@@ -141,12 +140,12 @@ public final class PolicyPlans implements AutoCloseable {
         }
     }
 
-    /** What applied plans have promised. */
+    /** Returns the stored forecasts of applied plans. */
     public Promises promises() {
         return promises;
     }
 
-    /** What the change does to a history, if it shortens or ends one. */
+    /** Describes how the change shortens or ends a bucket's history, if it does. */
     public Optional<String> historyCut(Planned planned) {
         return HistoryCuts.of(policies.inForce(), planned.change().policy(),
                 planned.change().plan().to().map(PolicyVersion::policy));
@@ -161,8 +160,8 @@ public final class PolicyPlans implements AutoCloseable {
     }
 
     /**
-     * What an author should know before the change is in force: which targets take nothing, what waits for a person, and what
-     * for an archive.
+     * Returns warnings to show before the change is applied: targets that accept no data, and work that waits for an
+     * operator or an archive.
      */
     public List<String> warnings(Planned planned) {
         if (!(planned.state() instanceof State.Done<Found>(Found found))) {
@@ -256,7 +255,7 @@ public final class PolicyPlans implements AutoCloseable {
         }).orElse("That takes hours, and its provider may charge for it; no prices are known");
     }
 
-    /** Nobody will ask for this plan again. */
+    /** Stops a plan's scan and discards it. */
     public void forget(String id) {
         reads.forget(id);
     }
@@ -268,9 +267,9 @@ public final class PolicyPlans implements AutoCloseable {
     }
 
     /**
-     * Does what was planned.
+     * Applies a planned change.
      *
-     * @throws TierException if the plan is not complete, or what it showed is no longer so
+     * @throws TierException if the plan is unfinished or stale
      */
     public synchronized void apply(Planned planned) throws TierException, ObjectStoreException {
         if (!(planned.state() instanceof State.Done<Found>(Found found))) {
@@ -284,7 +283,7 @@ public final class PolicyPlans implements AutoCloseable {
         Basis now = basis(planned.change().plan());
         if (!now.equals(planned.change().basis())) {
             throw new TierException("nothing was changed, because " + difference(planned.change().basis(), now)
-                    + " since the plan was made; plan it again and look at it once more");
+                    + " since the plan was made; plan it again and review the new plan");
         }
         if (planned.change().text().isEmpty()) {
             policies.remove(planned.change().policy());
@@ -335,7 +334,7 @@ public final class PolicyPlans implements AutoCloseable {
         reads.close();
     }
 
-    /** At once, so that a delete right after the apply is in the history. */
+    /** Applies protection immediately, so that a delete right after the change is in the history. */
     private void protect() {
         try {
             engine.protector().reconcile();

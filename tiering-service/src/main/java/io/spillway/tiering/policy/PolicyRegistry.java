@@ -58,7 +58,7 @@ public final class PolicyRegistry implements PolicyVersions {
     private final RegistryDirectory directory;
     private final PolicyCompiler compiler;
     private final RuleLimits limits;
-    /** The newest version of each policy that was asked for: as many as there are policies. */
+    /** Caches the newest compiled version of each policy. */
     private final Map<String, PolicyVersion> compiled = new ConcurrentHashMap<>();
     private final Map<String, String> frozen = new ConcurrentHashMap<>();
 
@@ -79,7 +79,6 @@ public final class PolicyRegistry implements PolicyVersions {
         this.prices = prices;
     }
 
-    /** What S3 clients have set for their buckets, beside these policies. */
     public BucketLifecycles lifecycles() {
         return lifecycles;
     }
@@ -88,25 +87,24 @@ public final class PolicyRegistry implements PolicyVersions {
         return limits;
     }
 
-    /** How many policies there are. */
     public int count() {
         return records.list().size();
     }
 
-    /** Checks a text against the targets and storage policies of now. */
+    /** Validates a policy's text against the current targets and storage policies. */
     public CheckResult check(NamespaceName namespace, String text) {
         return check(namespace, text, Set.of(), prices);
     }
 
-    /** The same as if these targets were there too, with these prices. */
+    /** Validates a policy's text as if the additional targets existed, using the given prices. */
     public CheckResult check(NamespaceName namespace, String text, Set<String> more, TargetPrices with) {
         return compiler.check(namespace, text, more, with);
     }
 
     /**
-     * Makes a checked text the version in force.
+     * Activates a validated policy.
      *
-     * @throws TierException if something stands in its way, see {@link #obstacle}
+     * @throws TierException if {@link #obstacle} finds a problem
      */
     public synchronized PolicyVersion register(Policy policy, String text) throws TierException {
         Optional<String> obstacle = obstacle(policy);
@@ -114,7 +112,7 @@ public final class PolicyRegistry implements PolicyVersions {
             throw new TierException(obstacle.get());
         }
         PolicyRecord record = records.register(policy.name(), text);
-        // A planned capacity policy has the holds of that moment.
+        // A planned capacity policy embeds the holds at planning time, so it is recompiled.
         PolicyVersion version = policy.applies().beside()
                 ? compile(record)
                 : new PolicyVersion(policy, record.number());
@@ -130,7 +128,7 @@ public final class PolicyRegistry implements PolicyVersions {
         SyncRecord sync = sync(name);
         for (String other : overlapping(
                 compiler.reread(new PolicyRecord(name, 0, text, Instant.EPOCH), prices).policy())) {
-            // One that is replicated itself is about to change or go.
+            // An overlapping policy that is itself replicated is about to be updated or removed.
             if (!sync.isShared(StateKind.POLICIES, other)) {
                 throw new StateTable.Overridden(
                         "the other site's own policy " + other + " governs some of its buckets");
@@ -174,7 +172,7 @@ public final class PolicyRegistry implements PolicyVersions {
                         compiler.reread(record, prices).policy(), number));
     }
 
-    /** Why a policy whose text is in order cannot be put in force here now, and what to do. */
+    /** Returns why a valid policy cannot be activated now, with the remedy. */
     public Optional<String> obstacle(Policy policy) {
         return overlap(policy).or(() -> strangeSite(policy)).or(() -> unprotectable(policy))
                 .or(() -> aheadOfFormat(policy))
@@ -227,13 +225,13 @@ public final class PolicyRegistry implements PolicyVersions {
         return policy.replicate().filter(named -> meansPair(policy, named, site)).isPresent();
     }
 
-    /** Whether the policy of a bucket has this site get it. */
+    /** Whether the bucket's policy replicates it to the site. */
     public boolean isReplicated(String account, String container, String site) {
         return governing(account, container).filter(version -> replicatesTo(version.policy(), site))
                 .isPresent();
     }
 
-    /** Whether its policy also has that site get each change in order. */
+    /** Whether the bucket's policy replicates every change to the site in order. */
     public boolean isStrict(String account, String container, String site) {
         return governing(account, container).map(PolicyVersion::policy)
                 .filter(policy -> policy.strict() && replicatesTo(policy, site)).isPresent();
@@ -306,7 +304,7 @@ public final class PolicyRegistry implements PolicyVersions {
                 && names.stream().allMatch(name -> namespace.contains(name) && targets.find(name).isPresent()));
     }
 
-    /** The same, or else the name that such a target is to have. */
+    /** Returns the target for a storage class, or the default name for one if none exists. */
     public String targetFor(NamespaceName namespace, String storageClass) {
         return targetOf(namespace, storageClass).orElseGet(() -> namespace.qualify(nameFor(storageClass)));
     }
@@ -369,7 +367,7 @@ public final class PolicyRegistry implements PolicyVersions {
                 .anyMatch(record -> EvacuationSetting.of(record.settings()).isPresent());
     }
 
-    /** What to know of rules that move nothing, since their target is being emptied. */
+    /** Returns a warning for each of the policy's targets that is being evacuated. */
     public List<String> goingNowhere(Policy policy) {
         return emptied(policy)
                 .map(target -> "target " + target + " is being emptied, so policy " + policy.name()
@@ -402,13 +400,12 @@ public final class PolicyRegistry implements PolicyVersions {
         }
     }
 
-    /** Raises an alarm if a policy in force names a site that there is not; else clears it. */
+    /** Raises an alarm if the policy names an unknown site, and otherwise clears it. */
     void lookAtSite(Policy policy, AlarmBook alarms) {
         strangeSite(policy).ifPresentOrElse(reason -> alarms.raise(siteOf(policy.name()), reason),
                 () -> alarms.clear(siteOf(policy.name())));
     }
 
-    /** The subjects of these alarms. */
     static String targetsOf(String policy) {
         return "targets of policy " + policy;
     }
@@ -433,10 +430,10 @@ public final class PolicyRegistry implements PolicyVersions {
         return pausedSince(policy).isPresent();
     }
 
-    /** Something that moves and expires nothing, since an operator lets it rest. */
+    /** A policy or S3 lifecycle that an operator has paused. */
     public record Paused(String what, Instant since) {}
 
-    /** All that rests: policies in force, and S3 lifecycles. */
+    /** Returns all paused policies and S3 lifecycles. */
     public List<Paused> paused() {
         return Stream.concat(
                 records.list().stream().map(PolicyRecord::policy).flatMap(policy -> pausedSince(policy).stream()
@@ -444,14 +441,14 @@ public final class PolicyRegistry implements PolicyVersions {
                 lifecycles.pauses().stream()).toList();
     }
 
-    /** Empty if it is not paused. */
+    /** Returns when the policy was paused, or empty if it is not paused. */
     Optional<Instant> pausedSince(String policy) {
         return policy.equals(BucketLifecycles.NAME) || BucketLifecycles.isOne(policy)
                 ? lifecycles.pausedSince(policy)
                 : records.timing(policy).flatMap(PolicyRecords.Timing::paused);
     }
 
-    /** The policies in force that run by the clock: a paused one moves nothing. */
+    /** Returns the active policies that are not paused. */
     public List<PolicyVersion> running() {
         return records.list().stream().filter(record -> !isPaused(record.policy()))
                 .flatMap(record -> newest(record.policy()).stream()).toList();

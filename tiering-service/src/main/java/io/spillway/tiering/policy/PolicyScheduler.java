@@ -42,21 +42,24 @@ import org.slf4j.LoggerFactory;
  * after a restart, and one run makes up for all that were missed. S3 lifecycle rules have a queue of their own.
  */
 public final class PolicyScheduler implements AutoCloseable {
-    /** The time from which the schedule counts, of a policy that runs only on request. Applying the policy starts its schedule. */
+    /** The schedule start that marks a policy as on-demand only. Applying the policy starts its schedule. */
     static final Instant UNSCHEDULED = Instant.parse("9999-01-01T00:00:00Z");
-    /** More at once are a script that has lost its way. */
+    /** More queued runs suggest a runaway script. */
     private static final int WAITING = 16;
     /** The longest sleep, also after a failure: a clock that was set ahead is noticed after that. */
     private static final Duration LONGEST_REST = Duration.ofSeconds(20);
     /** A run that is due already may have to wait for another one. */
     private static final Duration SHORTEST_REST = Duration.ofSeconds(1);
-    /** While the pool stays above its mark. A run may read all objects, so a long one rests some times as long as it took. */
+    /**
+     * The interval between capacity runs while the pool is above its watermark. A multiple of the last run's duration
+     * is added, because a run may read all objects.
+     */
     private static final Duration PRESSED_EVERY = Duration.ofMinutes(1);
     private static final int PRESSED_REST = 4;
-    /** What a run repeats at most after a restart. */
+    /** A restart repeats at most this much of a run. */
     private static final Duration NOTED_EVERY = Duration.ofSeconds(5);
     private static final Duration CLOSING = Duration.ofSeconds(4);
-    /** In UTC, when S3 carries out lifecycles. */
+    /** S3 runs lifecycles at midnight UTC. */
     private static final Schedule MIDNIGHT = new Schedule.Every(Duration.ofDays(1));
     private static final Logger LOG = LoggerFactory.getLogger(PolicyScheduler.class);
 
@@ -65,22 +68,22 @@ public final class PolicyScheduler implements AutoCloseable {
     private final PolicyRecords records;
     private final Clock clock;
     private final BooleanSupplier turn;
-    /** So that a run does not take for idle what clients have just read through any node. */
+    /** Saves all nodes' recent reads, so that a run does not treat those objects as idle. */
     private final Runnable storeReads;
     private final Line ofPolicies = new Line();
     private final Line ofLifecycles = new Line();
     private volatile boolean closed;
 
-    /** Runs that go one after the other. */
+    /** A queue of runs that execute one at a time. */
     private static final class Line {
         private final Semaphore wake = new Semaphore(0);
         private volatile @Nullable PolicyRunRecord current;
         private volatile @Nullable Thread runner;
-        /** When the run that goes on was last kept on record; only the runner asks. */
+        /** When the current run was last checkpointed. Only the runner thread uses it. */
         private long noted = System.nanoTime();
     }
 
-    /** @param turn whether this node runs policies now, and not another one */
+    /** @param turn whether this node is the one that runs policies now */
     public PolicyScheduler(TieringEngine engine, PolicyRegistry policies, PolicyRecords records, Clock clock,
             BooleanSupplier turn, Runnable storeReads) {
         this.turn = turn;
@@ -110,7 +113,7 @@ public final class PolicyScheduler implements AutoCloseable {
                                 .forEach(version -> policies.lookAtSite(version.policy(), engine.alarmBook()));
                     }
                 } catch (RuntimeException e) {
-                    LOG.warn("policies could not be run and are tried again: {}", e.getMessage(), e);
+                    LOG.warn("Policy runs failed and will be retried: {}", e.getMessage(), e);
                 }
                 rest(line, rest);
             }
@@ -139,17 +142,17 @@ public final class PolicyScheduler implements AutoCloseable {
     }
 
     /**
-     * A run that somebody asked for.
+     * The result of requesting a run.
      *
-     * @param joined whether it was waiting already, and now serves this request too
-     * @param behind the run of the same policy that goes on before it
+     * @param joined whether an already queued run serves the request
+     * @param behind the same policy's run that is still in progress
      */
     public record Asked(PolicyRunRecord run, boolean joined, Optional<PolicyRunRecord> behind) {}
 
     /**
-     * Asks for a run now.
+     * Queues a run.
      *
-     * @param at the instant that decides; when the run begins without one
+     * @param at the time as of which rules are evaluated; by default, the run's start
      */
     public synchronized Asked ask(String policy, Optional<Instant> at) throws TierException {
         Timing _ = timing(policy).orElseThrow(() -> notInForce(policy));
@@ -233,8 +236,8 @@ public final class PolicyScheduler implements AutoCloseable {
     }
 
     /**
-     * When lifecycles ran last is known by their runs. One from before the clock was set back does not count. While they are paused,
-     * their runs pass over all buckets, so nothing has to be made up for afterwards.
+     * The lifecycle schedule is derived from past runs, ignoring any dated in the future. Runs continue during a pause
+     * but skip the buckets, so none is missed.
      */
     private Optional<Timing> timing(String policy) {
         if (!policy.equals(BucketLifecycles.NAME)) {
@@ -266,7 +269,7 @@ public final class PolicyScheduler implements AutoCloseable {
                 .flatMap(timing -> schedule(policy).map(runs -> runs.next(earlier(timing.counted(), now()))));
     }
 
-    /** Runs what is due by the clock and what was asked for, until nothing waits. Answers how many runs are over. */
+    /** Executes scheduled and requested runs until none is queued, and returns their number. */
     public int runDue() {
         return runDue(ofPolicies) + runDue(ofLifecycles);
     }
@@ -284,7 +287,7 @@ public final class PolicyScheduler implements AutoCloseable {
         return over;
     }
 
-    /** One that a stop cut short comes first, then by the time that each was due. */
+    /** Returns an interrupted run first, and otherwise the one that was due earliest. */
     private Optional<PolicyRunRecord> first(Line line) {
         return records.openRuns().stream().filter(run -> line(run.policy()) == line)
                 .min(Comparator.comparing(PolicyRunRecord::state).reversed().thenComparing(PolicyRunRecord::asked));
@@ -296,7 +299,7 @@ public final class PolicyScheduler implements AutoCloseable {
             Optional<Timing> timing = timing(policy);
             if (timing.isPresent() && timing.get().counted().isAfter(now)
                     && !timing.get().counted().equals(UNSCHEDULED)) {
-                // The clock was ahead and was set back: without this, the policy would rest until that time comes again.
+                // The clock was set back, and the policy would otherwise not run until it caught up.
                 records.time(policy, new Timing(timing.get().paused(), now));
             }
             Optional<Instant> due = next(policy).filter(next -> !next.isAfter(now));
@@ -352,15 +355,15 @@ public final class PolicyScheduler implements AutoCloseable {
                     done(run, report);
                     return;
                 }
-                // Another version came in force: the run begins anew with it, so that each verdict is of one in force.
+                // The policy changed, so the run restarts with the new version.
             }
             end(run, "the policy was paused or removed");
         } catch (ObjectStoreException e) {
             end(entered, Objects.requireNonNullElse(e.getMessage(), e.toString()));
         } catch (RuntimeException | StackOverflowError e) {
-            // Tried again at once, it would fail again, and no other policy would have its turn.
+            // An immediate retry would fail again and starve the other policies.
             LOG.error("run {} of policy {} failed because of an internal error", entered.number(), entered.policy(), e);
-            end(entered, "a defect, see the appliance's log: " + e);
+            end(entered, "internal error, see the appliance's log: " + e);
             engine.alarmBook().raise(failed(entered.policy()), "run " + entered.number()
                     + " ended early because of an internal error; the log has more. The policy runs again at its next time");
         } finally {
@@ -368,7 +371,7 @@ public final class PolicyScheduler implements AutoCloseable {
         }
     }
 
-    /** Judges by the last midnight, as S3 does: what comes of age today is due at the next one. */
+    /** Evaluates as of the last midnight, as S3 does, so objects that qualify today are due at the next one. */
     private void runLifecycles(PolicyRunRecord entered) throws ObjectStoreException {
         Instant now = now();
         Instant instant = LifecyclePolicy.midnight(entered.instant().isAfter(now) ? entered.instant() : now);
@@ -408,7 +411,7 @@ public final class PolicyScheduler implements AutoCloseable {
         }
     }
 
-    /** Raises the alarms about buckets that the last runs before this start have passed over. */
+    /** Raises again, after a restart, the alarms for buckets that the last runs skipped. */
     public void tellOfLastRuns() {
         Stream.concat(names(ofPolicies), names(ofLifecycles))
                 .forEach(policy -> records.runs(policy).stream().filter(run -> run.state() == State.DONE).findFirst()
@@ -429,7 +432,9 @@ public final class PolicyScheduler implements AutoCloseable {
         return "policy " + policy + " in its last run";
     }
 
-    /** A run that decides as if it were later, or by the stand-in of a frozen policy, tells the next one nothing. */
+    /**
+     * A run as of a future time, or of a frozen policy, scans everything and cannot be the basis of an incremental run.
+     */
     private Reach reach(PolicyRunRecord run) {
         return run.instant().isAfter(now()) || policies.isFrozen(run.policy()) ? Reach.EVERYTHING : Reach.CHANGED;
     }
@@ -456,7 +461,7 @@ public final class PolicyScheduler implements AutoCloseable {
                 Optional.of(problem)));
     }
 
-    /** Keeps on record how far a run is, and ends it when its version is no longer in force. */
+    /** Checkpoints a run's progress, and stops it when its policy version is no longer active. */
     private final class Course implements RunCourse {
         private final PolicyVersion version;
         private final Optional<ContainerName> after;
@@ -493,7 +498,7 @@ public final class PolicyScheduler implements AutoCloseable {
         }
     }
 
-    /** The runs of a policy that are kept, newest first; of one that goes on, how far it is. */
+    /** Returns a policy's stored runs, newest first, with live progress for the current one. */
     public List<PolicyRunRecord> history(String policy) {
         PolicyRunRecord known = line(policy).current;
         return records.runs(policy).stream().map(run -> known != null && known.policy().equals(policy)
@@ -504,7 +509,7 @@ public final class PolicyScheduler implements AutoCloseable {
         return history(policy).stream().filter(run -> run.number() == number).findFirst();
     }
 
-    /** Stops the policy's runs, one that goes on too. */
+    /** Pauses the policy, and stops its current run. */
     public synchronized void pause(String policy) throws TierException {
         Timing timing = records.timing(policy).orElseThrow(() -> notInForce(policy));
         if (timing.paused().isEmpty()) {
@@ -515,7 +520,7 @@ public final class PolicyScheduler implements AutoCloseable {
         }
     }
 
-    /** Lets the policy go on. What it missed is not made up for: whoever wants that runs it now. */
+    /** Resumes the policy without making up for missed runs. */
     public synchronized void resume(String policy) throws TierException {
         Timing timing = records.timing(policy).orElseThrow(() -> notInForce(policy));
         if (timing.paused().isPresent()) {
@@ -533,7 +538,7 @@ public final class PolicyScheduler implements AutoCloseable {
         return one.isBefore(other) ? one : other;
     }
 
-    /** A run that goes on is cut short; it goes on after the next start. */
+    /** Interrupts the current runs, which resume after the next start. */
     @Override
     public void close() {
         closed = true;

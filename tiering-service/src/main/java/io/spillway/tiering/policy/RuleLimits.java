@@ -18,10 +18,9 @@ import io.spillway.tier.run.Retainer;
 
 /** What keeps valid rules from working on this appliance: its format level, its longest retention, and buckets without object lock. */
 public record RuleLimits(RegistryDirectory directory, Candidates candidates, Duration longestRetention) {
-    /** In every zone near the start of a year, from where its end is furthest. */
+    /** This is early in the year in every time zone, so a retention until the year's end is longest from here. */
     private static final Instant EARLY = Instant.parse("1970-01-02T00:00:00Z");
     private static final int DAYS_PER_LEAP_DAY = 4 * 365;
-    /** So many buckets without object lock are named. */
     private static final int NAMED = 5;
 
     Optional<String> obstacle(Policy policy) {
@@ -40,7 +39,7 @@ public record RuleLimits(RegistryDirectory directory, Candidates candidates, Dur
                         && Duration.between(EARLY, retain.date().from(EARLY)).toDays() > days
                                 + Math.ceilDiv(days, DAYS_PER_LEAP_DAY))
                 .findFirst()
-                .map(rule -> "rule \"%s\" would lock objects for more than the %,d days of store.longest-retention; shorten it, or raise that setting"
+                .map(rule -> "rule \"%s\" would lock objects for more than the %,d days of store.max-retention; shorten it, or raise that setting"
                         .formatted(rule.name(), days));
     }
 

@@ -36,7 +36,7 @@ public record RunConditions(TieringEngine engine, PriceCatalog prices, Supplier<
         return of(policy, terms, _ -> {});
     }
 
-    /** @param notes told what a plan has to say about the pool */
+    /** @param notes receives the plan's notes on the pool's fill level */
     public Terms of(Policy policy, Terms terms, Consumer<String> notes) throws ObjectStoreException {
         return terms
                 .under(new Conditions(Optional.of(engine.pressed(new PolicyVersion(policy, 0), terms.from(), notes)),

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts and awaits the moves that a policy run has planned. */
 public final class RunProgress {
-    /** So many times as long as a count took, the next one waits. */
+    /** The pause between counts is this multiple of the last count's duration. */
     private static final int COUNTING_PAUSE = 40;
 
     private final TieringEngine engine;
@@ -23,7 +23,10 @@ public final class RunProgress {
         this.engine = engine;
     }
 
-    /** Works for at most {@code limit} towards the end of all that is open and due; for this policy, due at the run's instant. */
+    /**
+     * Processes open and due moves for at most {@code limit}, and returns whether they finished. This policy's moves
+     * are due as of the run's instant.
+     */
     public boolean settle(PolicyRunRecord run, Duration limit) throws ObjectStoreException, InterruptedException {
         // A run that is still scanning has not planned all of its moves.
         if (!engine.settle(run.policy(), run.instant(), limit) || run.state().isOpen()) {
@@ -34,7 +37,7 @@ public final class RunProgress {
         return engine.settle(run.policy(), run.instant(), limit);
     }
 
-    /** Where all intents stand that the policy's rules have brought about. */
+    /** Counts the policy's intents by state. */
     public IntentCounts counts(PolicyRunRecord run, PolicyVersion version) throws ObjectStoreException {
         long begun = System.nanoTime();
         IntentCounts counts = engine.counts(new RunRequest(version, run.instant(), Reach.EVERYTHING));
@@ -43,13 +46,13 @@ public final class RunProgress {
         return counts;
     }
 
-    /** The same for somebody who watches: counting reads every row, so it is not done again at each look. */
+    /** Returns cached counts for polling, because counting reads every row. */
     public IntentCounts lastCounts(PolicyRunRecord run, PolicyVersion version) throws ObjectStoreException {
         Counted last = counted;
         return last != null && last.policy.equals(run.policy()) && last.run == run.number()
                 && System.nanoTime() - last.againNanos < 0 ? last.counts : counts(run, version);
     }
 
-    /** What was counted last, and from when on it is worth the work again. */
+    /** The last counts and their expiry. */
     private record Counted(String policy, long run, IntentCounts counts, long againNanos) {}
 }

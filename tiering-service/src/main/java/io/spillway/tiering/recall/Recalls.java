@@ -42,13 +42,13 @@ import io.spillway.tiering.target.LineSpeeds;
 import io.spillway.tiering.target.TargetRateLimit;
 import org.jspecify.annotations.Nullable;
 
-/** Bringing objects back because a person asks for them. */
+/** Recalls objects from targets on a user's request. */
 public final class Recalls {
     /** How long rules leave a recalled object here when the request does not say. */
     public static final Duration STAY = Duration.ofDays(30);
-    /** Objects of one request by prefix; each takes two entries of the log. */
+    /** The batch size of a recall by prefix. Each object takes two log entries. */
     public static final int PAGE = 200;
-    /** Each object takes several entries of the log, so small ones do not fill the line. */
+    /** Each object takes several log entries, so small ones are not limited by bandwidth. */
     private static final int ASSUMED_OBJECTS = 100;
 
     private final TieringEngine engine;
@@ -72,15 +72,18 @@ public final class Recalls {
         this.clock = clock;
     }
 
-    /** Rounded up to a minute, so that whoever asks again and again writes it seldom. */
+    /**
+     * Returns until when a recalled object stays local by default. Rounding up to a minute saves writes on repeated
+     * requests.
+     */
     public Instant usualStay() {
         return clock.instant().plus(STAY).truncatedTo(ChronoUnit.MINUTES).plus(Duration.ofMinutes(1));
     }
 
     /**
-     * Asks for one object.
+     * Recalls one object.
      *
-     * @param wanted until when rules leave it here; if that is not said, a stay is never made shorter
+     * @param wanted until when rules must leave it local; if empty, an existing period is never shortened
      */
     public Answer recall(ContainerName bucket, ObjectKey key, Optional<Instant> wanted, String requestId, Speed speed)
             throws ObjectStoreException {
@@ -90,7 +93,7 @@ public final class Recalls {
         Instant usual = usualStay();
         Instant stays = wanted.or(() -> candidate.stays().filter(usual::isBefore)).orElse(usual);
         if (!candidate.stays().equals(Optional.of(stays))) {
-            // Before anything moves: otherwise a run between the two would move the object out again.
+            // Pin the object first, or a concurrent policy run could move it out again.
             transitions.stay(container, List.of(candidate.generation()), stays);
         }
         Answer answer = engine.recall(container, key, requestId, speed);

@@ -22,7 +22,7 @@ import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects.LostObject;
 import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import org.jspecify.annotations.Nullable;
 
-/** What a restore could not bring, in a file with a line of JSON for each; there is none if nothing is lost. */
+/** Lists the objects that a restore could not recover, as JSON lines. The file exists only if any were lost. */
 public final class LostObjectList implements LostObjects, AutoCloseable {
     public static final String NAME = RestoreLosses.LIST;
     private static final JsonFactory JSON = new JsonFactory();

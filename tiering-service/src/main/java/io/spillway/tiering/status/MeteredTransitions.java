@@ -42,24 +42,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts what the tier did since the appliance started, and what it did today. A small file keeps the counts of the day, so
- * that a restart does not begin them anew; after a kill the last ten seconds may be missing.
+ * Counts moves since startup and since midnight. Today's counts are saved in a file to survive restarts; a crash may
+ * lose the last ten seconds.
  */
 public final class MeteredTransitions implements Transitions, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MeteredTransitions.class);
     private static final Duration KEPT_EVERY = Duration.ofSeconds(10);
-    /** The place in the counts of recalls, which the journal does not ascribe to a target. */
+    /** The key under which recalls are counted, because the journal gives them no target. */
     public static final String HERE = "";
 
     private final Transitions transitions;
     private final Path file;
     private final Clock clock;
     private final Peers.Service<MoveCounts> others;
-    /** By target: as many as there are targets. */
+    /** The counts since startup, with one entry per target. */
     private final Map<String, Moves> sinceStart = new TreeMap<>();
-    /** Taken from the counts since the start, it leaves those of today. */
+    /** Subtracting this baseline from the counts since startup gives today's. */
     private final Map<String, Moves> before = new TreeMap<>();
-    /** As many as there were policies since the start. */
+    /** Bytes moved, with one entry per policy seen since startup. */
     private final Map<String, Long> byPolicy = new ConcurrentHashMap<>();
     private LocalDate day;
     /** Whether there are counts that the file lacks; then it is written soon. */
@@ -69,7 +69,7 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
         Map<String, Moves> today();
     }
 
-    /** Goes on with the day that the file tells of, if that is today. */
+    /** Loads the saved counts if they are today's. */
     public MeteredTransitions(Transitions transitions, Path file, Clock clock, Peers peers) {
         this.transitions = transitions;
         this.file = file;
@@ -136,18 +136,18 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
         }
     }
 
-    /** What went to a target, alone or as one of a pair. */
+    /** Sums the moves to a target, alone or as a member of a pair. */
     public static Moves in(Map<String, Moves> counts, String target) {
         return counts.entrySet().stream().filter(count -> TargetRecords.members(count.getKey()).contains(target))
                 .map(Map.Entry::getValue).reduce(Moves.NONE, Moves::plus);
     }
 
-    /** By target, pairs by their own names; recalls under {@link #HERE}. */
+    /** Returns the counts since startup by target or pair, with recalls under {@link #HERE}. */
     public synchronized Map<String, Moves> sinceStart() {
         return new TreeMap<>(sinceStart);
     }
 
-    /** The same since midnight. */
+    /** Returns this node's counts since midnight, by target or pair. */
     public synchronized Map<String, Moves> today() {
         turnDay();
         Map<String, Moves> today = new TreeMap<>();

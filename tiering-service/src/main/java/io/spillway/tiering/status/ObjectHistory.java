@@ -58,11 +58,10 @@ import io.spillway.tier.run.Spending.Waits;
 import io.spillway.tiering.policy.BucketLifecycles;
 import io.spillway.tiering.policy.PolicyRegistry;
 
-/** Why an object's bytes are where they are, and what comes next. */
+/** Explains an object's current location, and what its policies will do next. */
 public final class ObjectHistory {
-    /** So many versions of a key that rules have expired are told of. */
     private static final int EXPIRED = 20;
-    /** Behind a delete marker there may be others. */
+    /** Several delete markers may precede the newest real version. */
     private static final int BEHIND = 100;
 
     private final Directory directory;
@@ -85,17 +84,17 @@ public final class ObjectHistory {
     }
 
     /**
-     * What is known of one version of an object.
+     * The tiering status of one object version.
      *
-     * @param latest intent that was planned for it
-     * @param proven what is known of its bytes in a target; empty if none has them
-     * @param stays until when rules leave it here, because somebody recalled it or brought it back
-     * @param outlook what the policy that governs its container says; empty if none does
-     * @param lifecycle what the bucket's S3 lifecycle configuration says beside it; empty if it has none that does anything
-     * @param reading the most that a read of its bytes costs; empty if they are here, or nobody knows
-     * @param deleted if clients do not see the object, because of a delete marker
-     * @param expired versions of the key that rules have expired, and that can be brought back
-     * @param keeper the other site, if it still has what expired last
+     * @param latest its most recent intent
+     * @param proven its last verification; empty if it is in no target
+     * @param stays until when it is pinned after a recall or an undelete
+     * @param outlook the evaluation of the bucket's policy, if any
+     * @param lifecycle the evaluation of the bucket's S3 lifecycle, if any
+     * @param reading the maximum cost of a read; empty if it is local or unpriced
+     * @param deleted the delete marker that hides it, if any
+     * @param expired the key's expired versions that can be recovered
+     * @param keeper the other site, if it still has the last expired version
      */
     public record Story(Optional<Intent> latest, Optional<Proven> proven, Optional<Instant> stays,
             Optional<Prospect> outlook,
@@ -103,9 +102,9 @@ public final class ObjectHistory {
             List<Expired> expired, Optional<String> keeper, Optional<Prospect> capacity) {}
 
     /**
-     * The last proof of a remote object.
+     * The last verification of a remote object.
      *
-     * @param listed when a listing last found it with its length
+     * @param listed when a listing last found it with the right length
      */
     public record Proven(Proof proof, Optional<Instant> listed) {}
 
@@ -116,16 +115,15 @@ public final class ObjectHistory {
      */
     public record Deletion(DeleteMarker marker, Optional<VersionId> behind) {}
 
-    /** Money, and of which currency it is. */
     public record Cost(Money money, String currency) {}
 
     /**
-     * What a policy says of the object.
+     * A policy's evaluation of an object.
      *
-     * @param ruleNow the rule that decides now; empty when the object stays
-     * @param next when which rule decides; empty when none ever does as the object is
-     * @param there whether the object's bytes are where that rule wants them already
-     * @param waits until when moves of the policy wait, and why; empty if they may begin now
+     * @param ruleNow the rule that applies now, if any
+     * @param next the next rule to apply, and when; empty if none will
+     * @param there whether the object is already where that rule puts it
+     * @param waits why and until when the move is delayed; empty if it can start
      */
     public record Prospect(PolicyVersion policy, Instant now, Optional<String> ruleNow, Optional<Due> next,
             boolean there, Optional<Waits> waits, List<Reason> reasons) {}
@@ -136,10 +134,10 @@ public final class ObjectHistory {
     /** An object, and the next thing that its policy does to it; empty if that is nothing. */
     public record Listed(Candidate object, Optional<Due> next) {}
 
-    /** Some objects by key, and the one to go on behind; empty when there are no more. */
+    /** A page of objects in key order, with the cursor of the next page, if any. */
     public record Listing(List<Listed> objects, Optional<ObjectKey> next) {}
 
-    /** The next buckets of a namespace behind {@code after}, by name. */
+    /** Lists a namespace's buckets in name order, starting after {@code after}. */
     public List<ContainerEntry> buckets(NamespaceName namespace, Optional<ContainerName> after, int limit)
             throws ObjectStoreException {
         List<ContainerEntry> page = new ArrayList<>();
@@ -148,7 +146,7 @@ public final class ObjectHistory {
         return page;
     }
 
-    /** The next objects behind {@code after} whose keys begin with the prefix. */
+    /** Lists the objects under a prefix, starting after {@code after}. */
     public Listing list(ContainerName bucket, String prefix, Optional<ObjectKey> after, int limit)
             throws ObjectStoreException {
         ContainerRef ref = find(bucket);
@@ -271,7 +269,7 @@ public final class ObjectHistory {
                                 candidate.get(), clock.instant())));
     }
 
-    /** A release asks for the digest again, and only its intent keeps that. */
+    /** A release verifies the checksum again, but records that only in its intent. */
     private static Proof lastProof(Held held, Optional<Intent> latest) {
         return latest.isPresent() && latest.get().state() instanceof Released released
                 && released.remote().equals(held.object()) && held.proof().doubt().isEmpty()
@@ -324,7 +322,10 @@ public final class ObjectHistory {
         return look(site, ref, version) instanceof Answer.Looked looked && looked.copies().equals(List.of(Copy.WHOLE));
     }
 
-    /** Only a run has the other site read its copy, so this answers at once. */
+    /**
+     * Checks for the version's site replica. It returns at once, because only a policy run makes the other site read
+     * the replica.
+     */
     private Answer look(String site, ContainerRef ref, Generation version) {
         return engine.copies().look(site, ref, List.of(version), version.length());
     }
@@ -334,7 +335,7 @@ public final class ObjectHistory {
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket)).ref();
     }
 
-    /** Judged at midnight, and so is what comes next; but people want to read how old the object is now. */
+    /** Evaluates the lifecycle as of midnight, but explains its conditions with the object's current age. */
     private Optional<Prospect> lifecycle(ContainerEntry container, Facts facts, Candidate candidate)
             throws ObjectStoreException {
         Instant midnight = LifecyclePolicy.midnight(clock.instant());
@@ -370,14 +371,17 @@ public final class ObjectHistory {
                 .toList();
     }
 
-    /** Why a rule does not expire it yet. A locked object may be hidden by a delete marker, but an old version stays. */
+    /**
+     * Returns why a lock delays expiry. A locked current version can get a delete marker, but a noncurrent one must
+     * stay.
+     */
     private static Optional<Waits> spared(Facts facts, Candidate candidate, Instant now) {
         return Optional.of(candidate.lockedUntil()).filter(until -> until.isAfter(now) && !facts.place().isCurrent())
                 .map(until -> new Waits("the version is locked",
                         Optional.of(until).filter(end -> !end.equals(Instant.MAX))));
     }
 
-    /** Why a rule does not expire it yet that requires a copy at another site. */
+    /** Returns why expiry is delayed if the rule requires a site replica. */
     private Optional<Waits> withoutCopy(ContainerRef container, Candidate candidate, Due due, Instant now) {
         if (!(due.then() instanceof Action.Expire(Optional<String> site)) || site.isEmpty() || due.at().isAfter(now)) {
             return Optional.empty();
@@ -389,7 +393,7 @@ public final class ObjectHistory {
         };
     }
 
-    /** What keeps the next move from beginning, nearest to a person first. */
+    /** Returns why the next move is delayed, starting with causes that an operator controls. */
     private Optional<Waits> waits(Policy policy, Optional<Due> next) throws ObjectStoreException {
         if (policies.isPaused(policy.name())) {
             String commands = BucketLifecycles.isOne(policy.name())

@@ -17,9 +17,9 @@ import io.spillway.cluster.directory.topology.GroupPlanner;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.alarm.AlarmBook;
 
-/** Makes an alarm of a node that does not answer, and of a volume that takes no more objects, or soon will not.  */
+/** Raises alarms for unresponsive nodes, and for volumes that are unwritable or nearly full. */
 public final class ServiceAlarms implements AutoCloseable {
-    /** Of the whole volume: what is left then is gone within hours. */
+    /** Below this fraction of free space, a volume fills within hours. */
     private static final double LEAST_FREE = 0.03;
 
     private final PeriodicTask check;

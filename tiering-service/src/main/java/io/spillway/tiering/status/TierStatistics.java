@@ -59,7 +59,7 @@ public final class TierStatistics {
     private static final int COHORTS = 2000;
 
     private static final Duration PATIENCE = Duration.ofSeconds(2);
-    /** A count is made again when it is this many times older than it took, and never sooner than this. */
+    /** A count is cached for this multiple of its duration, and at least for {@link #FRESH}. */
     private static final int REST = 100;
     private static final Duration FRESH = Duration.ofSeconds(2);
     /** Sampling runs unasked, so it may take only a thousandth of the time. */
@@ -75,7 +75,7 @@ public final class TierStatistics {
     private final Lost lost;
     private final Clock clock;
     private @Nullable Count latest;
-    /** Moves follow a plan, so its count does not pass for fresh in the status. */
+    /** A count made for a plan is not reused for the status, because moves follow the plan. */
     private boolean countedForPlan;
     private @Nullable CompletableFuture<Void> running;
 
@@ -99,12 +99,12 @@ public final class TierStatistics {
     }
 
     /**
-     * What was counted.
+     * A snapshot of the tier's statistics.
      *
-     * @param at when the count began
-     * @param targets by name, pairs by their own; what waits to come back is under {@link MeteredTransitions#HERE}
-     * @param buckets by name, the bytes that are in each target only; those that have none there are left out
-     * @param lostObjects whose bytes went with a former node, and that nobody has put again or deleted
+     * @param at when counting began
+     * @param targets by target or pair; pending recalls are under {@link MeteredTransitions#HERE}
+     * @param buckets each bucket's bytes that exist only in a target, omitting zeros
+     * @param lostObjects objects lost with a former node, and not since rewritten or deleted
      */
     public record Count(Instant at, Duration took, Map<String, InTarget> targets,
             Map<ContainerName, Map<String, Long>> buckets, Map<Share, InTarget> shares, long lostObjects,
@@ -113,7 +113,7 @@ public final class TierStatistics {
             return lostBytesByNamespace.values().stream().mapToLong(Long::longValue).sum();
         }
 
-        /** What a target holds, alone or as one of a pair. */
+        /** Sums the data in a target, alone or as a member of a pair. */
         public InTarget of(String target) {
             return targets.entrySet().stream().filter(in -> TargetRecords.members(in.getKey()).contains(target))
                     .map(Map.Entry::getValue).reduce(InTarget.NONE, InTarget::plus);
@@ -124,15 +124,15 @@ public final class TierStatistics {
     public record Share(AccountName account, String target, String policy) {}
 
     /**
-     * Objects of one target.
+     * One target's statistics.
      *
-     * @param objects that are there, with their bytes
-     * @param bytesOnlyThere of those that are not here any more, by the lengths that clients see
-     * @param moving that wait for their move, or are on their way
-     * @param releasing that are there and wait for their local bytes to be deleted
-     * @param shredded that are there only, and that nobody can read: the key of their account was destroyed
-     * @param deadBytes that are still there, and were deleted, moved away or packed anew
-     * @param backup when the newest copy of a bucket's metadata was made there
+     * @param objects the stored objects, whose size is {@code bytes}
+     * @param bytesOnlyThere the logical bytes without a local replica
+     * @param moving objects that are queued or in transit
+     * @param releasing objects whose local replicas await deletion
+     * @param shredded remote-only objects whose key was destroyed
+     * @param deadBytes stored bytes of objects that were deleted, moved or repacked
+     * @param backup the time of the newest bucket metadata backup
      */
     public record InTarget(long objects, long bytes, long bytesOnlyThere, long moving, long releasing, long shredded,
             long deadBytes,
@@ -147,7 +147,7 @@ public final class TierStatistics {
         }
     }
 
-    /** What each target and pair holds by the newest count. */
+    /** Returns the amount stored in each target and pair, according to the latest count. */
     public Map<String, Terms.Stored> stored() {
         return forPlans().stream().flatMap(count -> count.targets().entrySet().stream())
                 .filter(in -> !in.getKey().equals(MeteredTransitions.HERE))
@@ -160,7 +160,7 @@ public final class TierStatistics {
         return latest(/* forPlan= */ false);
     }
 
-    /** As {@link #latest}, for plans and their promises. */
+    /** Returns the count like {@link #latest}, for use in plans and their forecasts. */
     public Optional<Count> forPlans() {
         return latest(/* forPlan= */ true);
     }
@@ -170,7 +170,7 @@ public final class TierStatistics {
         try {
             counting.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException _) {
-            // The one before has to do.
+            // Fall back to the previous count.
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -217,7 +217,7 @@ public final class TierStatistics {
                     latest = count;
                 }
             } catch (ObjectStoreException e) {
-                LOG.warn("what lies in targets cannot be counted now: {}", e.getMessage());
+                LOG.warn("Cannot count the objects in targets: {}", e.getMessage());
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             } finally {
@@ -288,7 +288,7 @@ public final class TierStatistics {
         try {
             Optional<ContainerRef> container = lost.containers().findContainer(object.container())
                     .map(entry -> entry.ref());
-            // One that has expired is told of among the expired ones, where it can be brought back from or not.
+            // An expired version is reported in the list of expired objects instead.
             return container.isPresent()
                     && candidates.place(container.get(), object.key(), object.version()).isPresent()
                     && isLost(container.get(), object.key(), object.version());
@@ -361,7 +361,7 @@ public final class TierStatistics {
         }
     }
 
-    /** Answers when the next page begins. */
+    /** Throttles a long count to a quarter of the time, and returns the next page's start time. */
     private static long rest(long begin, long pageBegin) throws InterruptedException {
         long now = System.nanoTime();
         if (now - begin > UNHURRIED.toNanos()) {

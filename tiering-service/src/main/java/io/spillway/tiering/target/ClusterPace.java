@@ -24,7 +24,10 @@ final class ClusterPace {
 
     private final Peers peers;
     private final Peers.Service<PaceCalls> root;
-    /** By limit, two for each target: its timeline in nanoseconds, and what this node has reserved. */
+    /**
+     * These maps hold each rate limit's timeline in nanoseconds, and this node's reservation. Each target has two
+     * limits.
+     */
     private final Map<String, RateLimiter> timelines = new ConcurrentHashMap<>();
     private final Map<String, Share> shares = new ConcurrentHashMap<>();
 
@@ -74,7 +77,7 @@ final class ClusterPace {
                 try {
                     wait = root.atRoot(node -> node.reserve(limit, slice));
                 } catch (IOException _) {
-                    // Without the root no new move begins, and the running ones end at this node's own pace.
+                    // Without the root's leader no new move starts, and running ones finish under a node-local limit.
                     wait = Optional.empty();
                 }
                 begins = System.nanoTime() + wait.orElseGet(() -> reserve(limit, slice));

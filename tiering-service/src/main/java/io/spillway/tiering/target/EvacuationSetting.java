@@ -17,7 +17,7 @@ public final class EvacuationSetting {
                 .map(to -> new Evacuation(to, Boolean.parseBoolean(settings.get(PAUSED))));
     }
 
-    /** Replaces what the settings say of it. */
+    /** Sets or clears the evacuation in a target's settings. */
     public static void put(Map<String, String> settings, Optional<Evacuation> evacuation) {
         settings.remove(INTO);
         settings.remove(PAUSED);

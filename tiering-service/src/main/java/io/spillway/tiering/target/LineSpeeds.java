@@ -36,14 +36,14 @@ public record LineSpeeds(KeptTexts texts, TargetRecords targets, FormatLevels le
                     row.text("place")),
             row -> List.of(row.at, row.speed.roundTrip(), row.speed.connectionUpload(), row.speed.connectionDownload(),
                     row.speed.upload(), row.speed.download(), row.place));
-    /** For a line that was not measured: about a gigabit a second. */
+    /** An unmeasured network link is assumed to carry about a gigabit per second. */
     public static final DataSize ASSUMED = new DataSize(100 << 20);
 
     private record Stored(Instant at, LineSpeed speed, String place) {}
 
     public record Measured(LineSpeed speed, Instant at) {}
 
-    /** @param basis the rate that it rests on, for people */
+    /** @param basis a description of the assumed rate */
     public record Estimate(long seconds, String basis) {
         public Estimate orSlower(Estimate other) {
             return other.seconds > seconds ? other : this;
@@ -65,7 +65,7 @@ public record LineSpeeds(KeptTexts texts, TargetRecords targets, FormatLevels le
         }
     }
 
-    /** Empty also if the name now stands for another place or endpoint. */
+    /** Returns the last measurement, unless the target's location or endpoint has changed since. */
     public Optional<Measured> find(String target) {
         return ROWS.in(texts).find(target)
                 .filter(row -> targets.find(target).map(LineSpeeds::place).equals(Optional.of(row.place)))
@@ -80,7 +80,10 @@ public record LineSpeeds(KeptTexts texts, TargetRecords targets, FormatLevels le
         return ROWS.in(texts).ids().isEmpty();
     }
 
-    /** In bytes a second. A folder's probe reads from the page cache, so its upload rate stands in. */
+    /**
+     * Returns a target's download rate in bytes per second. A folder's probe reads from the page cache, so its upload
+     * rate caps the result.
+     */
     public Optional<Long> downloadRate(String target) {
         return find(target).map(Measured::speed)
                 .map(speed -> targets.find(target).filter(TargetProviders::isFolder).isPresent()
@@ -88,7 +91,7 @@ public record LineSpeeds(KeptTexts texts, TargetRecords targets, FormatLevels le
                         : speed.download());
     }
 
-    /** To a target, or to the slower one of a pair, within its rate limits. */
+    /** Estimates the upload time within the rate limits. For a pair, the slower member counts. */
     public Estimate upload(String target, long bytes) {
         return slowest(target, bytes, member -> find(member).map(measured -> measured.speed().upload()));
     }

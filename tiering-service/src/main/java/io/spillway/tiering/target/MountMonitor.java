@@ -33,9 +33,9 @@ public final class MountMonitor implements AutoCloseable {
     private static final RowCodec<Boolean> DENIED = RowLayout.DENIED_MOUNTS.of((_, text) -> Boolean.valueOf(text),
             Object::toString);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
-    /** Looks in a row before it gives way. If a share is gone for all nodes, they have told so by then. */
+    /** The leader waits this many checks, so that other nodes can report a share that is missing everywhere. */
     private static final int SURE_AFTER = 3;
-    /** Looks until it gives way again, since the others may have a reason to hand the lead back. */
+    /** The checks to skip after a handover, because other nodes may have a reason to hand leadership back. */
     private static final int REST = 60;
 
     private final TargetRecords records;
@@ -70,7 +70,7 @@ public final class MountMonitor implements AutoCloseable {
                 alarms.clear(ALARM);
             }
         } catch (ObjectStoreException | RuntimeException e) {
-            LOG.debug("the folders of targets are looked at again soon", e);
+            LOG.debug("Checking the mounts of folder targets failed and will be retried", e);
         }
     }
 

@@ -58,8 +58,8 @@ import io.spillway.tiering.keys.TargetKeys;
 import io.spillway.tiering.keys.TargetKeys.Encryption;
 
 /**
- * The targets of the namespace, opened when they are first asked for and kept open. A record that changes is opened anew;
- * what was open before stays so until the appliance stops, for the calls that are under way.
+ * Opens targets on first use and caches them. A target whose record changes is reopened; the old store stays open until
+ * shutdown, for calls in progress.
  */
 public final class OpenTargets implements Targets, AutoCloseable {
     private final TargetRecords records;
@@ -72,28 +72,28 @@ public final class OpenTargets implements Targets, AutoCloseable {
     private final Peers.Service<TargetUse> others;
     private final InstantSource clock;
     private final Function<NamespaceName, Optional<UUID>> otherSite;
-    /** As many as there are targets. */
+    /** Holds one entry per target. */
     private final Map<String, Opened> open = new HashMap<>();
-    /** As many as rules and pointers name. */
+    /** Holds one entry per pair that a rule or pointer names. */
     private final Map<String, Pair> pairs = new HashMap<>();
-    /** As many as there are targets. */
+    /** The last owner seen for each target. */
     private final Map<String, Owner> owners = new ConcurrentHashMap<>();
     /** The newest limit of each target, so that a change reaches the transfers that are running. */
     private final Map<String, TargetRateLimit> limits = new ConcurrentHashMap<>();
-    /** As many as there were changes of targets since the start, which an operator makes by hand. */
+    /** Replaced stores, bounded by the operator's changes to targets since startup. */
     private final List<CloudStore> retired = new ArrayList<>();
 
     /**
-     * A target in use.
+     * An open target.
      *
-     * @param store for clients, who never wait for a pace
-     * @param paced the same for the appliance's own work
-     * @param fenced the paced store, which only the holder of the timeline can change
+     * @param store the unthrottled store, for clients
+     * @param paced the rate-limited store, for background work
+     * @param fenced the rate-limited store, writable only by the timeline's holder
      */
     private record Opened(TargetRecord record, MeteredCloudStore store, PacedCloudStore paced, TargetKeys keys,
             TargetRateLimit pace, Compression compression, CloudStore fenced, Ownership ownership) {}
 
-    /** The marker tells this cluster from others, and the timeline tells this copy of it from others. */
+    /** The owner marker distinguishes this cluster from others, and the timeline distinguishes it from its clones. */
     private final class Ownership implements OwnershipProof {
         private final TargetRecord record;
         private final CloudStore store;
@@ -131,7 +131,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
         }
     }
 
-    /** Two targets as one, each with its own pace, budget and counts. It knows which of them answers faster. */
+    /** An open pair, which tracks its faster member. Each member keeps its own rate limit, budget and counters. */
     private record Pair(Opened first, Opened second, PairedCloudStore store, PairedCloudStore paced) {
         Pair(Opened first, Opened second) {
             this(first, second, new PairedCloudStore(first.store(), second.store()),
@@ -156,7 +156,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
                 this::timeline);
     }
 
-    /** The engine moves and removes nothing in a target that is another site's, so that is not there for it. */
+    /** Hides read-only targets, because the engine must not change another site's target. */
     @Override
     public Optional<Target> find(String name) {
         return isPair(name)
@@ -181,7 +181,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
                 .with(TargetRequest.layout(settings), Optional.of(TargetRequest.packs(settings)));
     }
 
-    /** The store of a target that is none of a pair, without its rate limit. */
+    /** Returns a single target's store without its rate limit. */
     public Optional<CloudStore> forProbe(String name) {
         return opened(name).map(target -> target.store().forProbe());
     }
@@ -224,8 +224,8 @@ public final class OpenTargets implements Targets, AutoCloseable {
         return TargetRecords.members(name).size() == 2;
     }
 
-    /** Empty if one of the two is not there. */
-    @SuppressWarnings("ReferenceEquality") // the same one is meant
+    /** Returns the pair; empty if either member does not exist. */
+    @SuppressWarnings("ReferenceEquality") // identity shows whether a member was reopened
     private Optional<Pair> pair(String name) {
         Optional<Opened> first = opened(TargetRecords.members(name).getFirst());
         Optional<Opened> second = opened(TargetRecords.members(name).getLast());
@@ -267,7 +267,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
                 .orElse(Map.of());
     }
 
-    /** What this node has asked of each target since its start, as providers bill it. */
+    /** Returns this node's billable traffic to each target since it started. */
     public Map<String, Traffic> billed() {
         synchronized (open) {
             return open.entrySet().stream()
@@ -275,7 +275,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
         }
     }
 
-    /** How the limits of a target's day and month stand. */
+    /** Returns the usage of a target's daily and monthly budgets. */
     public List<TargetBudget.Standing> budget(TargetRecord target) {
         return budget.standing(target.name(), TargetRateLimit.of(target.settings()));
     }
@@ -302,7 +302,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
             if (other.filter(owner -> otherSite.apply(NamespaceName.of(record.name())).filter(owner.cluster()::equals)
                     .isPresent()).isPresent()) {
                 leaveToOtherSite(record);
-                // No alarm: this one call comes too late, and the next ones only read.
+                // This needs no alarm, because later calls only read the target.
                 throw new CloudException.Unavailable("target " + record.name()
                         + " was taken over by the other site, and is only read from here now", Duration.ofSeconds(1),
                         e);
@@ -311,7 +311,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
         }
     }
 
-    /** The other site takes the writes now and has taken the target over. This one goes on reading there. */
+    /** Marks a target read-only after the other site has become primary and taken it over. */
     private void leaveToOtherSite(TargetRecord record) {
         // Storing an unchanged record could overwrite that of a concurrent takeover.
         if (!TargetRequest.isReadOnly(record.settings())
@@ -338,7 +338,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
                 .anyMatch(record -> TargetRequest.encryption(record.settings()) == Encryption.ON);
     }
 
-    /** The keys of a target and of those that its objects are encrypted with. */
+    /** Returns a target's encryption keys. */
     public Optional<TargetKeys> keys(String name) {
         return opened(name).map(Opened::keys);
     }
@@ -347,7 +347,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
         owners.put(name, owner);
     }
 
-    /** Whose the target was when somebody last looked, for people. */
+    /** Describes the target's last known owner. */
     public String owner(TargetRecord target) {
         Owner seen = owners.get(target.name());
         if (seen == null) {
@@ -362,12 +362,12 @@ public final class OpenTargets implements Targets, AutoCloseable {
                 && !timelines.diverged().contains(target.name()) ? "this node" : "another node";
     }
 
-    /** The same for clients' reads, which want less of a target: of a pair, one is enough. */
+    /** Returns a target for client reads. One member of a pair is enough. */
     public Optional<ReadableTarget> readable(String name) {
         return readable(name, Opened::store, Pair::store);
     }
 
-    /** The same for reads of the appliance's own work, which keep the target's pace and count for its budget. */
+    /** Returns a target for background reads, which obey its rate limit and count against its budget. */
     public Optional<ReadableTarget> readableAtPace(String name) {
         return readable(name, Opened::paced, Pair::paced);
     }
@@ -421,10 +421,10 @@ public final class OpenTargets implements Targets, AutoCloseable {
     }
 
     /**
-     * What was asked of a target since it was opened.
+     * A target's usage since it was opened.
      *
-     * @param held how long calls have waited for the target's pace
-     * @param sent bytes of objects that were moved there
+     * @param held how long calls were throttled
+     * @param sent the object bytes moved to it
      */
     public record Use(CloudUsage calls, Duration held, Compression.Sent sent) {
         Use plus(Use other) {
@@ -441,14 +441,14 @@ public final class OpenTargets implements Targets, AutoCloseable {
         Optional<Use> use(String name);
     }
 
-    /** The sum over all nodes that answer. */
+    /** Sums a target's usage over all reachable nodes. */
     public Optional<Use> useInCluster(String name) {
         return Stream.concat(Stream.of(use(name)), others.atOthers(node -> node.use(name)).stream())
                 .flatMap(Optional::stream)
                 .reduce(Use::plus);
     }
 
-    /** Empty if it has not been opened. */
+    /** Returns this node's usage of a target; empty if it has not opened it. */
     public Optional<Use> use(String name) {
         synchronized (open) {
             return Optional.ofNullable(open.get(name))
@@ -457,10 +457,13 @@ public final class OpenTargets implements Targets, AutoCloseable {
         }
     }
 
-    /** What readers see as the class of objects that are in the target only: its own name unless it was given one. */
+    /**
+     * Returns the storage class that clients see for objects stored only in the target, which defaults to the target's
+     * name.
+     */
     public static String shownClass(TargetRecord record) {
         String shown = record.settings().get(TargetOptions.CLASS);
-        // That class is how clients, and the S3 server, know objects whose bytes are here.
+        // STANDARD is reserved for objects that are stored locally.
         return shown == null || shown.equals(ObjectStat.STANDARD) ? NamespaceName.local(record.name()) : shown;
     }
 
@@ -477,7 +480,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
                 }
                 CloudStore plain = TargetProviders.open(providers.of(record.get()), record.get().settings(),
                         record.get().credentials());
-                // Counts are since the start, whatever was changed meanwhile.
+                // The counters continue across reopenings.
                 MeteredCloudStore store = known == null ? new MeteredCloudStore(plain) : known.store().over(plain);
                 boolean compresses = !"off".equals(record.get().settings().get(TargetRequest.COMPRESSION));
                 Compression compression = known != null && known.compression().isOn() == compresses

@@ -30,7 +30,7 @@ public final class PackCheck {
     private static final int MAX_PAGES = 200;
 
     private final Map<String, Target> targets;
-    /** By target, the sorted digests of what it lists. */
+    /** Maps each target to the sorted digests of its listed objects. */
     private final Map<String, long[]> listed = new HashMap<>();
     private final Map<String, String> unchecked = new TreeMap<>();
     private final Map<ContainerRef, String> unread = new HashMap<>();
@@ -62,12 +62,12 @@ public final class PackCheck {
         return lacking;
     }
 
-    /** By bucket, a target that holds some of its packs and that the restore could not read. */
+    /** Returns, for each bucket, a target that holds some of its packs and that the restore could not read. */
     public Map<ContainerRef, String> unread() {
         return unread;
     }
 
-    /** By target, why its packs were not checked. */
+    /** Returns, for each unchecked target, the reason why its packs were not checked. */
     public Map<String, String> unchecked() {
         return unchecked;
     }

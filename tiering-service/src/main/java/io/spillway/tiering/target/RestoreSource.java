@@ -57,9 +57,9 @@ public final class RestoreSource implements AutoCloseable {
     }
 
     /**
-     * Opens a place that is a target already, and changes nothing there.
+     * Opens an existing target without changing it.
      *
-     * @throws TierException if it is none, or cannot be reached
+     * @throws TierException if the location is not a target or is unreachable
      */
     public static RestoreSource open(TargetRequest request, TargetProviders providers) throws TierException {
         TargetProvider provider = providers.of(request.type());
@@ -163,10 +163,10 @@ public final class RestoreSource implements AutoCloseable {
     }
 
     /**
-     * Opens the keys that its backups and objects are encrypted with, if they are.
+     * Unwraps the target's encryption keys, if it has any.
      *
-     * @param recovery empty if the operator has named none
-     * @throws CredentialsException if they are, and this is not the right one
+     * @param recovery the operator's recovery key, if given
+     * @throws CredentialsException if a recovery key is needed but is missing or wrong
      */
     public RecoveredKeys unlock(Optional<RecoveryKey> recovery, RecoveredKeys.Missing missing)
             throws CredentialsException, TierException {
@@ -185,7 +185,7 @@ public final class RestoreSource implements AutoCloseable {
         }
     }
 
-    /** As the operator says, or else as the lost node had it: objects under their own names tell that. */
+    /** Returns the requested layout, or else infers it from the presence of natively named objects. */
     private Layout layout(Encryption encryption) throws TierException, CloudException {
         return request.setting(TargetOptions.LAYOUT).isEmpty() && encryption == Encryption.OFF
                 && !store.list(NativeName.FOLDER, ListCursor.START, 1).items().isEmpty()
@@ -239,10 +239,10 @@ public final class RestoreSource implements AutoCloseable {
     }
 
     /**
-     * How the restored node is to know it, now that it is its own.
+     * Builds the restored node's record of this target.
      *
-     * @param former the lost node's settings of it. Those for costs, limits and the network stay, unless the operator has named others
-     * @param level of the restored appliance
+     * @param former the lost node's settings, whose costs, limits and network options apply unless overridden
+     * @param level the restored appliance's format level
      */
     public TargetRecord record(Owner owner, Map<String, String> former, FormatLevel level) {
         return new TargetRecord(request.name(), request.type(), target().fingerprint(), owner.epoch(),

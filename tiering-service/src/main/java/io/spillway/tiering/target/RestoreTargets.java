@@ -77,7 +77,7 @@ public final class RestoreTargets implements EncryptionKeys, AutoCloseable {
                 named.ownership(), inNamed, false);
     }
 
-    /** As {@link Restore.KnownTargets}. */
+    /** Returns an opener for each known target, as {@link Restore.KnownTargets} requires. */
     public Map<String, Restore.Opener> openers(List<SealedTarget> known) {
         named.recognise(known);
         Map<String, Restore.Opener> openers = new TreeMap<>();
@@ -147,7 +147,8 @@ public final class RestoreTargets implements EncryptionKeys, AutoCloseable {
                 settings.remove(TargetOptions.READ_ONLY);
                 epoch = Math.max(epoch, owner.epoch());
             } else if (reach.unread().containsKey(record.name())) {
-                // Ahead of its marker, so that this node prunes no newer backup there until an operator takes it over.
+                // An epoch ahead of the marker's stops this node from pruning newer backups until an operator takes the
+                // target over.
                 epoch++;
             }
             records.put(new TargetRecord(record.name(), record.kind(), record.fingerprint(), epoch, settings,
@@ -155,7 +156,7 @@ public final class RestoreTargets implements EncryptionKeys, AutoCloseable {
         }
     }
 
-    /** For the targets that the restore has read. */
+    /** Returns a pack check over the targets that the restore has read. */
     public PackCheck packCheck(RestoreReport.Reach reach) {
         Map<String, Target> read = new HashMap<>();
         opened.forEach((record, source) -> read.put(record.name(), source.target()));

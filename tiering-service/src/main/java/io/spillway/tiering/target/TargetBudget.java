@@ -41,7 +41,7 @@ public final class TargetBudget implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TargetBudget.class);
 
     private static final Duration OTHERS_EVERY = Duration.ofSeconds(1);
-    /** How long an end waits for the other nodes. */
+    /** How long shutdown waits for the final save to replicate. */
     private static final Duration CLOSING = Duration.ofSeconds(2);
     private static final RowCodec<List<StoredUse>> ROWS = RowLayout.TARGET_BUDGET.ofLines(
             row -> new StoredUse(row.text("target"), LocalDate.parse(row.text("day")), row.number("day-bytes"),
@@ -51,7 +51,7 @@ public final class TargetBudget implements AutoCloseable {
     private final KeptTexts texts;
     private final String own;
     private final Clock clock;
-    /** Used by this node: as many as there were targets. */
+    /** This node's usage, with one entry per target. */
     private final Map<String, Used> targets;
     private List<Map<String, Used>> others = List.of();
     private long readOthers = System.nanoTime();
@@ -97,7 +97,7 @@ public final class TargetBudget implements AutoCloseable {
                     }
                 }
             } catch (IllegalArgumentException _) {
-                // As one that does not look like a limit at all.
+                // The error below covers invalid numbers too.
             }
             throw new TierException("\"" + written
                     + "\" is not a valid budget; write it like \"500GiB/day, 10TiB/month, 100000 calls/day\"; none lifts it").forOption("budget");
@@ -107,12 +107,14 @@ public final class TargetBudget implements AutoCloseable {
     /** A limit, and how much of it is used now. */
     public record Standing(String limit, double part, String text) {}
 
-    /** Bytes and calls of the day and the month that the day is in. */
+    /** The bytes and calls used on one day and in its month. */
     private static final class Used {
         private LocalDate day = LocalDate.EPOCH;
         private final long[][] amounts = new long[Period.values().length][Unit.values().length];
 
-        /** A clock that was far ahead must not keep a day open for years. */
+        /**
+         * Starts a new day, also after the clock was set far back, so that a future date cannot stay open for years.
+         */
         void turn(LocalDate today) {
             if (today.isAfter(day) || today.isBefore(day.minusDays(1))) {
                 if (!today.withDayOfMonth(1).equals(day.withDayOfMonth(1))) {
@@ -136,7 +138,7 @@ public final class TargetBudget implements AutoCloseable {
         }
     }
 
-    /** Goes on with what this node has used before. */
+    /** Loads this node's saved usage. */
     public TargetBudget(KeptTexts texts, NodeId node, Clock clock) {
         this.texts = texts;
         this.own = node.toString();
@@ -156,10 +158,10 @@ public final class TargetBudget implements AutoCloseable {
         return targets;
     }
 
-    /** Counts a call, or bytes that went one way or the other. */
+    /** Records calls, and bytes in either direction. */
     public void use(String target, ZoneId zone, long bytes, long calls) {
         Optional<List<StoredUse>> due = count(target, zone, bytes, calls);
-        // Others count meanwhile, since this waits for other nodes.
+        // Saving waits for other nodes, so it happens outside the lock.
         due.ifPresent(this::keep);
     }
 
@@ -181,7 +183,7 @@ public final class TargetBudget implements AutoCloseable {
         return LocalDate.ofInstant(clock.instant(), zone);
     }
 
-    /** By all nodes. */
+    /** Sums the usage of all nodes. */
     private Used used(String target, ZoneId zone) {
         if (System.nanoTime() - readOthers >= 0) {
             others = ROWS.in(texts).all().entrySet().stream().filter(node -> !node.getKey().equals(own))
@@ -198,7 +200,7 @@ public final class TargetBudget implements AutoCloseable {
         return all;
     }
 
-    /** How the limits of a target stand. */
+    /** Returns the usage of each of a target's budgets. */
     public synchronized List<Standing> standing(String target, TargetRateLimit pace) {
         Used used = used(target, pace.zone());
         return pace.budget().stream().map(limit -> new Standing(limit.written(),
@@ -222,7 +224,7 @@ public final class TargetBudget implements AutoCloseable {
                 .of(limit) < (limit.unit() == Unit.CALLS ? CALLS_IN_FLIGHT : BYTES_IN_FLIGHT));
     }
 
-    /** When the last of the limits that are used up begins anew; empty if there is none. */
+    /** Returns when the last exhausted budget resets; empty if none is exhausted. */
     public synchronized Optional<Instant> usedUpUntil(String target, TargetRateLimit pace) {
         if (pace.budget().isEmpty()) {
             return Optional.empty();
@@ -258,7 +260,7 @@ public final class TargetBudget implements AutoCloseable {
         try {
             ROWS.in(texts).put(own, usage);
         } catch (ObjectStoreException e) {
-            LOG.warn("what was used of targets cannot be kept now: {}", e.toString());
+            LOG.warn("Cannot save the targets' budget usage: {}", e.toString());
         }
     }
 

@@ -15,7 +15,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.tiering.TierException;
 
-/** Completes the settings of a target that is being added, and refuses those that would close the way back from an upgrade. */
+/** Completes a new target's settings, and rejects those that would prevent rolling back an upgrade. */
 public record TargetDiscovery(TargetProviders providers, FormatLevels levels) {
     public Map<String, String> complete(TargetRequest request, Map<String, String> given, Optional<TargetRecord> known)
             throws TierException {

@@ -30,11 +30,11 @@ public final class TargetRateLimit {
     private static final List<String> NAMES = List.of(BANDWIDTH, ZONE, CALLS, BUDGET);
     private static final Pattern RATE = Pattern
             .compile("(\\S+?) ?([A-Za-z]*)/s(?: +([a-z]{3}(?:-[a-z]{3})?))?(?: +(\\d\\d:\\d\\d)-(\\d\\d:\\d\\d))?");
-    /** A target gives up a body that takes minutes. */
+    /** Below this rate a request takes minutes, and targets time it out. */
     private static final DataSize LEAST = new DataSize(512 << 10);
     /** Seconds after which the rates repeat. */
     private static final long WEEK = 7 * 24 * 3600;
-    /** Seconds of which an estimate takes one rate. */
+    /** An estimate assumes a constant rate within each step. */
     private static final long STEP = 15 * 60;
     private static final String REMEDY = "write it like 20MiB/s, or with other rates for some hours: \"20MiB/s, 5MiB/s mon-fri 08:00-18:00\"; none lifts it";
 
@@ -52,26 +52,26 @@ public final class TargetRateLimit {
                 : List.of();
     }
 
-    /** What of a target's settings is its pace. */
+    /** Extracts the rate limit settings from a target's settings. */
     public static Map<String, String> among(Map<String, String> all) {
         Map<String, String> own = new HashMap<>(all);
         own.keySet().retainAll(NAMES);
         return own;
     }
 
-    /** That of a target, by its settings. */
+    /** Parses the rate limit in a target's settings. */
     public static TargetRateLimit of(Map<String, String> all) {
         try {
             return new TargetRateLimit(among(all));
         } catch (TierException e) {
-            throw new IllegalStateException("a pace was stored that cannot be read: " + e.getMessage(), e);
+            throw new IllegalStateException("the stored rate limit is invalid: " + e.getMessage(), e);
         }
     }
 
     /**
-     * The same with what is given; the rest stays.
+     * Returns this limit with the given settings changed.
      *
-     * @throws TierException if it cannot be understood
+     * @throws TierException if a setting is invalid
      */
     public TargetRateLimit with(Map<String, String> given) throws TierException {
         Map<String, String> own = new HashMap<>(settings);
@@ -145,22 +145,22 @@ public final class TargetRateLimit {
                 from == null ? LocalTime.MIDNIGHT : LocalTime.parse(parts.group(5)), zone));
     }
 
-    /** What may be used in a day or a month. */
+    /** Returns the daily and monthly budgets. */
     List<TargetBudget.Limit> budget() {
         return budget;
     }
 
-    /** Whose days count. */
+    /** Returns the time zone of schedules and budget periods. */
     ZoneId zone() {
         return ZoneId.of(settings.getOrDefault(ZONE, "UTC"));
     }
 
-    /** What a target's settings are to keep of it. */
+    /** Returns the settings to store with the target. */
     public Map<String, String> settings() {
         return settings;
     }
 
-    /** What holds at this instant: the first rate whose time it is, or the one that has none. */
+    /** Returns the limit at an instant: the first rate whose window is open, or else the default rate. */
     public Pace at(Instant instant) {
         double bytes = rates.stream().filter(rate -> rate.when().filter(when -> when.isOpen(instant)).isPresent())
                 .findFirst().or(() -> rates.stream().filter(rate -> rate.when().isEmpty()).findFirst())
@@ -170,10 +170,10 @@ public final class TargetRateLimit {
     }
 
     /**
-     * How long so many bytes take from now on, by the rates of each time.
+     * Estimates a transfer's duration under the schedule.
      *
-     * @param otherwise bytes a second at times without a rate
-     * @param line bytes a second that no limit raises
+     * @param otherwise bytes per second while no limit applies
+     * @param line the network's capacity in bytes per second
      */
     public double seconds(long bytes, Instant now, double otherwise, double line) {
         double left = bytes;
@@ -194,13 +194,13 @@ public final class TargetRateLimit {
         return rates.stream().anyMatch(rate -> rate.when().isEmpty());
     }
 
-    /** For people; empty if nothing holds the target back. */
+    /** Describes the rate limits and budgets; empty if there are none. */
     public Optional<String> text() {
         return Stream.concat(limits().stream(), Stream.ofNullable(settings.get(BUDGET)))
                 .reduce((limits, budgets) -> limits + "; " + budgets);
     }
 
-    /** The same without the budget, for which recalls do not wait. */
+    /** Describes the rate limits without the budgets, which do not delay recalls. */
     public Optional<String> limits() {
         List<String> parts = new ArrayList<>();
         if (settings.containsKey(BANDWIDTH)) {

@@ -45,12 +45,12 @@ public record TargetRequest(String name, String type, Map<String, String> settin
     /** Marks a read-only target that stays with another copy of this cluster, whatever its marker says. */
     public static final String DETACHED = "detached";
     private static final String ALL_ACCOUNTS = "*";
-    /** Those that every type of target has. */
+    /** The options that every type of target accepts. */
     private static final Set<String> COMMON = Set.of(ENCRYPTION, COMPRESSION, TargetOptions.LAYOUT, PACK_SIZE,
             PACK_OBJECTS,
             ACCOUNTS, TargetOptions.READ_ONLY);
 
-    /** A request of S3 for so much costs less than to keep it there for a month, but in the deepest archive. */
+    /** At this size, an S3 request costs less than a month of storage, except in Deep Archive. */
     public static final PackSize USUAL_PACKS = new PackSize(16 << 20, SharedPack.MOST);
     public static final PackSize ALONE = new PackSize(0, 1);
     private static final DataSize LEAST_PACK = new DataSize(1 << 20);
@@ -67,7 +67,7 @@ public record TargetRequest(String name, String type, Map<String, String> settin
         Map<String, String> all = new HashMap<>(known.settings());
         all.keySet().removeIf(key -> !COMMON.contains(key) && !provider.options().contains(key));
         Map<String, Secret> secrets = new HashMap<>(known.credentials());
-        // One source of credentials replaces the other. The proxy's login is none, and stays until another is given.
+        // A new source of credentials replaces the old one. The proxy's login stays until a new one is given.
         if (provider.credentialOptions().stream().anyMatch(key -> setting(key).isPresent())
                 || !NetworkSettings.LOGIN.containsAll(credentials.keySet())) {
             all.keySet().removeAll(provider.credentialOptions());
@@ -87,31 +87,31 @@ public record TargetRequest(String name, String type, Map<String, String> settin
         return target.settings().containsKey(REPLICA) && target.ownerEpoch() == 0;
     }
 
-    /** Without the rate limits, which are not the provider's concern. */
+    /** Removes the rate limit settings, which providers do not handle. */
     public TargetRequest withoutRateLimit() {
         Map<String, String> rest = new HashMap<>(settings);
         rest.keySet().removeAll(TargetRateLimit.among(settings).keySet());
         return new TargetRequest(name, type, rest, credentials);
     }
 
-    /** As a target's settings have it; what they do not name is not encrypted. */
+    /** Reads the encryption setting, which defaults to off. */
     public static Encryption encryption(Map<String, String> settings) {
         return "on".equals(settings.get(ENCRYPTION)) ? Encryption.ON : Encryption.OFF;
     }
 
-    /** As a target's settings have it; what they do not name has packs. */
+    /** Reads the layout setting, which defaults to packs. */
     public static Layout layout(Map<String, String> settings) {
         return "native".equals(settings.get(TargetOptions.LAYOUT)) ? Layout.NATIVE : Layout.PACKS;
     }
 
-    /** The same of how much travels there together. */
+    /** Reads the pack limits from a target's settings. */
     public static PackSize packs(Map<String, String> settings) {
         return new PackSize(
                 Optional.ofNullable(settings.get(PACK_SIZE)).map(Long::parseLong).orElse(USUAL_PACKS.bytes()),
                 Optional.ofNullable(settings.get(PACK_OBJECTS)).map(Integer::parseInt).orElse(USUAL_PACKS.objects()));
     }
 
-    /** As the operator wants it, in the form that settings keep. */
+    /** Validates the requested pack limits, and returns them as settings. */
     public Map<String, String> packs() throws TierException {
         PackSize usual = USUAL_PACKS;
         long bytes = usual.bytes();
@@ -134,7 +134,7 @@ public record TargetRequest(String name, String type, Map<String, String> settin
             objects = most.get().matches("[0-9]{1,4}") ? Integer.parseInt(most.get()) : 0;
             if (objects < 1 || objects > SharedPack.MOST) {
                 throw new TierException(
-                        "--pack-objects " + most.get() + " is no number of objects; write one from 1 to "
+                        "--pack-objects " + most.get() + " is not a valid number of objects; write one from 1 to "
                                 + SharedPack.MOST).forOption(PACK_OBJECTS);
             }
         }
@@ -142,8 +142,8 @@ public record TargetRequest(String name, String type, Map<String, String> settin
     }
 
     /**
-     * Whose lifecycle rules may move objects there. What is moved costs the operator money, so by itself only the first account may, which
-     * is the operator's own.
+     * Returns the accounts whose lifecycle rules may use the target. Moves cost the operator money, so the default is
+     * only the operator's own account.
      */
     public static SortedSet<String> accounts(Map<String, String> settings) {
         return Stream.of(settings.getOrDefault(ACCOUNTS, AccountName.DEFAULT.value()).split(",", -1))
@@ -155,7 +155,7 @@ public record TargetRequest(String name, String type, Map<String, String> settin
         return accounts.contains(ALL_ACCOUNTS) || accounts.contains(NamespaceName.local(account));
     }
 
-    /** The same as it is kept. */
+    /** Validates the account names, and returns them in their stored form. */
     public static String checkedAccounts(Map<String, String> settings) throws TierException {
         SortedSet<String> accounts = accounts(settings);
         for (String account : accounts) {
@@ -187,8 +187,8 @@ public record TargetRequest(String name, String type, Map<String, String> settin
     }
 
     /**
-     * As the operator wants it, or else as targets of the type usually are. What others are to read there as it is cannot be
-     * encrypted.
+     * Returns the requested encryption, or the type's default. The native layout is never encrypted, because other
+     * programs read it.
      */
     public Encryption encryption(Encryption usual) throws TierException {
         if (layout() == Layout.NATIVE) {
@@ -208,7 +208,7 @@ public record TargetRequest(String name, String type, Map<String, String> settin
         };
     }
 
-    /** {@code on} unless the operator wants it otherwise: what does not become smaller is left as it is. */
+    /** Returns the compression setting. It defaults to {@code on}, because incompressible data is stored unchanged. */
     public String compression() throws TierException {
         String wanted = setting(COMPRESSION).orElse("on");
         if (!wanted.equals("on") && !wanted.equals("off")) {

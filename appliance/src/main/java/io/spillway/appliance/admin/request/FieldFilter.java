@@ -50,7 +50,7 @@ final class FieldFilter implements Ordered {
                 .ifPresent(names -> response.header("Warning", "299 - \"ignored unknown fields: " + names + "\""));
     }
 
-    /** After authentication and forwarding: the node that carries a request out knows its fields. */
+    /** Runs after authentication and forwarding, because the node that executes a request knows its fields. */
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE + 3;

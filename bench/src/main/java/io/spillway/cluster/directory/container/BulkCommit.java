@@ -40,7 +40,7 @@ public final class BulkCommit {
      */
     public static void write(Path file, Iterator<Operation> operations) {
         try (Database database = Database.open(file, ContainerSchema.FORMAT)) {
-            // Nobody needs the file if this is cut short.
+            // The file is discarded if this is interrupted.
             database.execute("PRAGMA synchronous=OFF");
             database.execute("PRAGMA cache_size=-65536");
             Header header = Header.load(database);
@@ -70,7 +70,7 @@ public final class BulkCommit {
         }
     }
 
-    /** A move that waits in a closed file. */
+    /** Returns the first open intent of a closed container file. */
     public static Intent waiting(Path file) {
         try (Database database = Database.open(file, ContainerSchema.FORMAT)) {
             return IntentTable.open(database, null, 1).getFirst();

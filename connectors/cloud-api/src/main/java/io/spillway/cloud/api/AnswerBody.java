@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 
 import io.spillway.cloud.api.CloudReader.CloudContent;
 
-/** The bytes of an answer as an SDK streams them, counted and put into buffers as {@link CloudContent#read} says. */
+/** Adapts an SDK's response stream to the contract of {@link CloudContent#read}, and detects a truncated body. */
 public final class AnswerBody {
     private static final int BUFFER_BYTES = 64 * 1024;
 
@@ -16,8 +16,8 @@ public final class AnswerBody {
     private long left;
 
     /**
-     * @param doing what is read, for messages
-     * @param length that the answer has announced, in bytes, 0 or more
+     * @param doing the operation, for error messages
+     * @param length the response's content length in bytes
      */
     public AnswerBody(String doing, InputStream in, long length) {
         this.doing = doing;
@@ -26,12 +26,12 @@ public final class AnswerBody {
         this.left = length;
     }
 
-    /** In bytes, as announced. */
+    /** Returns the response's content length in bytes. */
     public long length() {
         return length;
     }
 
-    /** Bytes that are still to come. */
+    /** Returns the number of unread bytes. */
     public long left() {
         return left;
     }

@@ -4,12 +4,12 @@ import java.util.HexFormat;
 import java.util.Locale;
 
 /**
- * A digest that a target vouches for. {@link ChecksumCalculation} makes the same one from a source, to compare.
+ * A checksum that a target reports for an object. {@link ChecksumCalculation} computes the expected one.
  *
- * @param hex lower-case hex of the algorithm's bytes, big end first
+ * @param hex the value in lower-case hex, big-endian
  */
 public record Checksum(Algorithm algorithm, Coverage coverage, String hex) {
-    /** What targets keep: B2 SHA-1, the others CRC-32C. The last two are of objects that the first release wrote. */
+    /** B2 stores SHA-1, and other targets CRC-32C. Only objects of the first release use SHA-256 or CRC-64. */
     public enum Algorithm {
         CRC32C(4), SHA1(20), SHA256(32), CRC64NVME(8);
 
@@ -19,17 +19,16 @@ public record Checksum(Algorithm algorithm, Coverage coverage, String hex) {
             this.length = length;
         }
 
-        /** Bytes of a value. */
+        /** Returns the checksum's length in bytes. */
         public int length() {
             return length;
         }
     }
 
-    /** What the digest is over. */
+    /** Whether a checksum covers the whole object or is a composite of part checksums. */
     public sealed interface Coverage {
         Coverage WHOLE = new Whole();
 
-        /** The object's bytes. */
         record Whole() implements Coverage {}
 
         /** The digests of the object's parts, as raw bytes in order; every part but the last has this many bytes. */
@@ -49,7 +48,7 @@ public record Checksum(Algorithm algorithm, Coverage coverage, String hex) {
         }
     }
 
-    /** Of all the bytes, as a {@link CloudSource} tells it. */
+    /** Returns a whole-object CRC-32C with the given value. */
     public static Checksum crc32c(String hex) {
         return new Checksum(Algorithm.CRC32C, Coverage.WHOLE, hex);
     }

@@ -9,7 +9,7 @@ public final class ChecksumCalculation {
 
     private ChecksumCalculation() {}
 
-    /** The source's checksum by the same algorithm and over the same parts as the one a target answered. */
+    /** Computes the source's checksum with the algorithm and part size of the one that a target reported. */
     public static Checksum like(Checksum answered, CloudSource source) throws IOException {
         String hex = switch (answered.coverage()) {
             case Checksum.Coverage.Whole _ -> whole(answered.algorithm(), source);

@@ -5,8 +5,8 @@ import java.time.Instant;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 
 /**
- * Has objects of an archive class made readable for a time, which takes the target minutes to days. A target without such
- * classes ({@link TargetCapabilities.Archives#NONE}) reads everything at once, whatever class its operator has named.
+ * Restores archived objects temporarily, which takes minutes to days. A target with
+ * {@link TargetCapabilities.Archives#NONE} needs no restores, whatever storage class is configured.
  */
 public interface CloudArchive {
     /** How long a restore may take; the slowest costs least. */
@@ -17,16 +17,16 @@ public interface CloudArchive {
     /** Whether an object's bytes can be read. */
     @SuppressWarnings("AvoidCommonTypeNames") // unrelated to java.lang.Readable, which no connector uses
     sealed interface Readable {
-        /** Now and later. */
+        /** The object needs no restore. */
         record Always() implements Readable {}
 
-        /** Now, until the target removes the copy that it has made. */
+        /** The object is readable until its restored copy expires. */
         record Until(Instant end) implements Readable {}
 
-        /** Once the restore is over that was asked for. */
+        /** A restore is in progress. */
         record Soon() implements Readable {}
 
-        /** Once somebody asks for a restore. */
+        /** The object is archived, and no restore has been requested. */
         record Archived() implements Readable {}
     }
 
@@ -36,10 +36,11 @@ public interface CloudArchive {
     }
 
     /**
-     * Asks for a copy that can be read for so many days. While one is being made this changes nothing; if one is there, it
-     * stays for so many days from now.
+     * Requests a restore for the given number of days. A restore in progress is unaffected; a finished one is renewed
+     * from now.
      *
-     * @throws CloudException.Refused if the service takes no restore of an object that it reads at once, or its class knows no such speed
+     * @throws CloudException.Refused if the service rejects restores of unarchived objects, or the storage class does
+     *     not offer this speed
      */
     default void restore(ExactRef ref, int days, Speed speed) throws CloudException {
         // It can be read already.

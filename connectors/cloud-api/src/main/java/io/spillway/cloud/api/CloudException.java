@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Everything that a call to a target can answer instead of a result. Messages name the target's key or bucket and
- * what an operator can do; they never carry a credential. Anything unchecked is a bug.
+ * A failed call to a target. Messages name the key or bucket and a remedy, and never contain a credential. An unchecked
+ * exception is a bug.
  */
 public abstract sealed class CloudException extends Exception {
     protected CloudException(String message) {
@@ -22,7 +22,7 @@ public abstract sealed class CloudException extends Exception {
         return Objects.requireNonNull(super.getMessage());
     }
 
-    /** There is no such key or version, by the word of a target whose bucket was found. */
+    /** The bucket exists, but the key or version does not. */
     public static final class NotFound extends CloudException {
         public NotFound(String message) {
             super(message);
@@ -55,7 +55,7 @@ public abstract sealed class CloudException extends Exception {
         }
     }
 
-    /** Not now: out of reach, overloaded, or cut off. The call changed nothing. */
+    /** The target is unreachable or overloaded, or the connection broke. The call changed nothing. */
     public static final class Unavailable extends CloudException {
         private final Duration retryAfter;
 
@@ -69,7 +69,7 @@ public abstract sealed class CloudException extends Exception {
             this.retryAfter = retryAfter;
         }
 
-        /** How long to leave the target alone: what it said, else a guess of the adapter. */
+        /** Returns the retry delay that the target requested, or else the connector's estimate. */
         public Duration retryAfter() {
             return retryAfter;
         }
@@ -86,7 +86,7 @@ public abstract sealed class CloudException extends Exception {
         }
     }
 
-    /** The target will not do this, now or later, until something is changed; nothing was changed. */
+    /** The target rejected the request, and retrying will not help. Nothing was changed. */
     public static sealed class Refused extends CloudException {
         public Refused(String message, String reason) {
             super(message + ": " + reason);
@@ -108,7 +108,7 @@ public abstract sealed class CloudException extends Exception {
         }
     }
 
-    /** The target holds, or took in, other bytes than it should. */
+    /** The target stores or received bytes that differ from the expected ones. */
     public static final class Corrupt extends CloudException {
         public Corrupt(String message) {
             super(message);

@@ -8,20 +8,20 @@ import java.util.TreeMap;
 import java.util.function.ToIntBiFunction;
 
 /**
- * What stands beside an object's bytes, for other programs that read it from the target. A target without versions need
- * not keep it.
+ * The headers and user metadata stored with an object, for other programs that read it. An unversioned target may drop
+ * them.
  *
- * @param mark tells who wrote an object, where others write to its key as well; {@link StoredObject#mark} gives it back. Of
- *        a-z 0-9 and -, at most 100
- * @param headers for HTTP, of which {@link #HEADERS} travel; names in lower case
- * @param metadata pairs of whoever made the object, kept as far as the target has room for them
+ * @param mark identifies the writer where others write the same key, and is returned by {@link StoredObject#mark}; at
+ *     most 100 characters of a-z, 0-9 and -
+ * @param headers HTTP headers with lower-case names; only {@link #HEADERS} are stored
+ * @param metadata user metadata, stored as far as the target's limits allow
  */
 public record CloudLabel(Optional<String> mark, Map<String, String> headers, Map<String, String> metadata) {
     public static final CloudLabel NONE = new CloudLabel(Optional.empty(), Map.of(), Map.of());
-    /** Beside the metadata. */
+    /** The name of the metadata entry that stores the mark. */
     public static final String MARK = "spillway-attempt";
     public static final String CONTENT_TYPE = "content-type";
-    /** The type first, then by name. */
+    /** The headers that are stored, in order of priority. */
     public static final List<String> HEADERS = List.of(CONTENT_TYPE, "cache-control", "content-disposition",
             "content-encoding", "content-language");
 
@@ -31,18 +31,18 @@ public record CloudLabel(Optional<String> mark, Map<String, String> headers, Map
     }
 
     /**
-     * What a target takes beside an object's bytes.
+     * A target's limits on headers and user metadata. The mark counts as a metadata entry.
      *
-     * @param lines headers but for the type, and pairs, the mark among them
-     * @param pairBytes of names and values of pairs
-     * @param bytes of all headers and pairs, the type and the mark among them
-     * @param counting how many of these bytes one of them takes
+     * @param lines the maximum number of headers and entries, excluding Content-Type
+     * @param pairBytes the maximum total size of metadata names and values
+     * @param bytes the maximum total size of all headers and entries
+     * @param counting returns the size of one header or entry
      */
     public record Room(int lines, int pairBytes, int bytes, ToIntBiFunction<String, String> counting) {}
 
     /**
-     * As much of the label as a target has room for: the mark and the type always, then the other headers, then metadata, both
-     * in the order of their names. Only printable ASCII travels unchanged; the rest is left out.
+     * Trims the label to a target's limits. The mark and content type always stay; then come other headers, then
+     * metadata, each in name order. Values that are not printable ASCII are dropped.
      */
     public CloudLabel within(Room room) {
         Map<String, String> fittingHeaders = new HashMap<>();
@@ -75,7 +75,7 @@ public record CloudLabel(Optional<String> mark, Map<String, String> headers, Map
         return new CloudLabel(mark, fittingHeaders, fittingPairs);
     }
 
-    /** The metadata and the mark. */
+    /** Returns the user metadata with the mark added. */
     public Map<String, String> pairs() {
         Map<String, String> pairs = new HashMap<>(metadata);
         mark.ifPresent(value -> pairs.put(MARK, value));

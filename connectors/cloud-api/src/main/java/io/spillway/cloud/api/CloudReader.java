@@ -25,15 +25,14 @@ public interface CloudReader {
     CloudContent open(CloudRef ref, ReadRange range) throws CloudException;
 
     /**
-     * Describes one object without its bytes leaving the target; errors as of {@link #open}. The answer carries the
-     * target's own evidence (what it is worth is in {@link TargetCapabilities.Evidence#stat}), so that an answer equal
-     * to that of the put proves that length and digest are still those that were stored.
+     * Returns an object's metadata without downloading it, and fails like {@link #open}. A result equal to that of the
+     * put verifies length and checksum, as strongly as {@link TargetCapabilities.Evidence#stat} says.
      */
     StoredObject stat(CloudRef ref) throws CloudException;
 
     /**
-     * The same as it was when the object was stored, which proves nothing of its bytes. So it is answered at once also where
-     * {@link #stat} reads all of them again.
+     * Returns the metadata recorded at upload, without verifying the content. It is fast even where {@link #stat}
+     * rereads the object.
      */
     default StoredObject recorded(CloudRef ref) throws CloudException {
         return stat(ref);
@@ -71,14 +70,17 @@ public interface CloudReader {
         return Optional.empty();
     }
 
-    /** The line to the service, whose uploads lane {@link CloudStore#put} uses by itself. Empty for a folder. */
+    /**
+     * Returns the network line to the service; empty for a folder. {@link CloudStore#put} uses its upload lane
+     * automatically.
+     */
     default Optional<Line> line() {
         return Optional.empty();
     }
 
-    /** Bytes of an object on their way. For one thread at a time; to be closed, also in the middle. */
+    /** An open download. It is not thread-safe, and must be closed even if only partly read. */
     interface CloudContent extends AutoCloseable {
-        /** How many bytes come in all. */
+        /** Returns the download's total length in bytes. */
         long length();
 
         /**
@@ -90,19 +92,19 @@ public interface CloudReader {
          */
         int read(ByteBuffer target) throws CloudException;
 
-        /** Reads until the buffer is full, and answers whether it is. It is not if the content has ended before. */
+        /** Reads until the buffer is full. Returns false if the content ends first. */
         default boolean fill(ByteBuffer target) throws CloudException {
             while (target.hasRemaining() && read(target) >= 0) {
-                // Until it is there.
+                // The loop condition does the reading.
             }
             return !target.hasRemaining();
         }
 
         /**
-         * Goes back by so many of the bytes that came last, which whoever reads has found damaged, and on with another copy of
-         * them. False where there is none; then nothing more is to be read.
+         * Rewinds by the given number of bytes, which the caller found corrupt, and continues from another mirror.
+         * Returns false if there is none; the caller must then stop reading.
          *
-         * @throws CloudException if there may be another copy, which cannot be read now
+         * @throws CloudException if another mirror may exist but is unreadable now
          */
         default boolean again(long bytes) throws CloudException {
             return false;
@@ -120,7 +122,7 @@ public interface CloudReader {
             return new Part(offset, length);
         }
 
-        /** All of it; the only range that an empty object has. */
+        /** The whole object, which is the only valid range of an empty object. */
         record Whole() implements ReadRange {}
 
         /** {@code length} bytes (at least 1) from {@code offset} (0 is the first); all of them must be in the object. */

@@ -1,12 +1,12 @@
 package io.spillway.cloud.api;
 
-/** An object to be looked at. */
+/** Identifies an object to read, by key and generation. */
 public record CloudRef(CloudKey key, Generation generation) {
     public static CloudRef newest(CloudKey key) {
         return new CloudRef(key, Generation.NEWEST);
     }
 
-    /** One write under a key and no other: what a pointer holds and what a removal names. */
+    /** Identifies exactly one write of a key. Pointers and deletes use it. */
     public record ExactRef(CloudKey key, Generation.Exact generation) {
         public CloudRef ref() {
             return new CloudRef(key, generation);

@@ -5,9 +5,9 @@ import java.util.List;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.UploadJournal.UploadId;
 
-/** Removes from a target, by exact names only. */
+/** Deletes exact object generations and unfinished uploads from a target. */
 public interface CloudRemover {
-    /** Most items in one call of {@link #delete}: what S3 takes in one request. */
+    /** The maximum batch size of {@link #delete}, which is S3's limit for one request. */
     int MAX_DELETES = 1000;
 
     /**
@@ -30,10 +30,10 @@ public interface CloudRemover {
     sealed interface Removal {
         ExactRef ref();
 
-        /** It is not there: removed now, or absent before. */
+        /** The object was deleted or was already absent. */
         record Gone(ExactRef ref) implements Removal {}
 
-        /** It may still be there. */
+        /** The delete failed, so the object may still exist. */
         record Failed(ExactRef ref, CloudException reason) implements Removal {}
     }
 }

@@ -7,33 +7,33 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * Bytes to be put: known in length and digest, and to be read more than once, from any offset, since an adapter reads
- * a part to check it, again to send it, and again when its SDK tries again. It gives the same bytes every time.
+ * The content of an upload, with a known length and checksum. It must return the same bytes on every read from any
+ * offset, because connectors reread parts to checksum, send and retry them.
  */
 public interface CloudSource {
-    /** In bytes, 0 or more. */
+    /** Returns the length in bytes. */
     long length();
 
     /**
-     * CRC-32C of all the bytes, 8 lower-case hex digits. A source may know it only once they were read, and reads them for it
-     * where nobody has: ask after they were sent, if that is possible.
+     * Returns the content's CRC-32C as 8 lower-case hex digits. Call it after the upload if possible, because it may
+     * otherwise cost an extra read.
      */
     String crc32c() throws IOException;
 
-    /** The same of some of the bytes, as 4 bytes, big end first; empty if they would have to be read for it. */
+    /** Returns the CRC-32C of a range as 4 big-endian bytes; empty if that would require a read. */
     default Optional<byte[]> knownCrc32c(long from, long length) {
         return Optional.empty();
     }
 
     /**
-     * Whether a reader finds out if anybody has changed them, because they are encrypted with authentication. Then an adapter need not
-     * sign them, which costs more than all else that it does.
+     * Whether the content has authenticated encryption. If so, a connector can skip payload signing, its most expensive
+     * step.
      */
     default boolean isAuthentic() {
         return false;
     }
 
-    /** What is to stand beside them. */
+    /** Returns the headers and user metadata to store with the object. */
     default CloudLabel label() {
         return CloudLabel.NONE;
     }
@@ -41,12 +41,12 @@ public interface CloudSource {
     /** The bytes from this offset (0 to length) to the end; the adapter closes the stream. */
     InputStream open(long offset) throws IOException;
 
-    /** The same, for the bytes that go to the target and are not only checked: they may come slowly, to keep a pace. */
+    /** Opens the content for uploading. Unlike {@link #open}, the stream may be throttled. */
     default InputStream openToSend(long offset) throws IOException {
         return open(offset);
     }
 
-    /** Bytes in memory, which nobody changes any more. */
+    /** A source backed by an array, which must not be modified afterwards. */
     final class BytesSource implements CloudSource {
         private final byte[] bytes;
         private final String crc32c;
@@ -81,10 +81,10 @@ public interface CloudSource {
         }
     }
 
-    /** The bytes of a {@link CloudSource} are not those of its length and digest: the fault is here, not in the target. */
+    /** A {@link CloudSource} does not match its declared length or checksum. The fault is local, not the target's. */
     final class CorruptSourceException extends IOException {
         public CorruptSourceException(CloudKey key, String difference) {
-            super("the bytes to be stored as \"" + key + "\" are not what they should be: " + difference);
+            super("the bytes to be stored as \"" + key + "\" are corrupt: " + difference);
         }
 
         /**
@@ -97,7 +97,7 @@ public interface CloudSource {
             requireCrc32c(key, source, read.hex());
         }
 
-        /** The same for a checksum in 8 lower-case hex digits. */
+        /** Throws unless the source's CRC-32C equals the given 8 lower-case hex digits. */
         public static void requireCrc32c(CloudKey key, CloudSource source, String found) throws IOException {
             String expected = source.crc32c();
             if (!found.equals(expected)) {

@@ -14,7 +14,7 @@ import io.spillway.cloud.api.CloudSource.CorruptSourceException;
  * call sees the change.
  * <p>
  * Retry lives in the adapter's SDK alone, bounded: a caller that gets {@link CloudException.Unavailable} waits as it
- * says and plans the work anew, it does not loop on the call.
+ * says and reschedules the work, it does not loop on the call.
  */
 public interface CloudStore extends CloudReader, CloudRemover, CloudArchive, CloudRetention, AutoCloseable {
     /** The size from which uploads go in parts by default. Cost estimates assume it for every vendor. */
@@ -22,7 +22,7 @@ public interface CloudStore extends CloudReader, CloudRemover, CloudArchive, Clo
     /** The default size of a part. */
     long PART_SIZE = 16L << 20;
 
-    /** What the target is, whatever its settings: two stores with one fingerprint hold the same objects. */
+    /** Returns the target's identity. Two stores with the same fingerprint hold the same objects. */
     TargetIdentity identity();
 
     /**
@@ -32,10 +32,7 @@ public interface CloudStore extends CloudReader, CloudRemover, CloudArchive, Clo
      */
     TargetCapabilities capabilities() throws CloudException;
 
-    /**
-     * Looks at the target's own settings for what would delete or change our objects behind our back, or what is
-     * missing; an empty list means that nothing was found.
-     */
+    /** Checks the target for missing settings, and for settings that would delete or change our objects. */
     List<TargetFinding> inspect() throws CloudException;
 
     /**
@@ -62,12 +59,12 @@ public interface CloudStore extends CloudReader, CloudRemover, CloudArchive, Clo
     StoredObject put(CloudKey key, CloudSource source, PutCondition condition, UploadJournal journal)
             throws CloudException, IOException;
 
-    /** How much fits into the target; empty where that has no end. */
+    /** Returns the target's capacity; empty if it is unlimited. */
     default Optional<Room> room() throws CloudException {
         return Optional.empty();
     }
 
-    /** Bytes that can still be put, and that there are in all. */
+    /** Free and total capacity in bytes. */
     record Room(long free, long total) {}
 
     /** Frees connections. Calls in flight end with an error; contents that are open may do so too. */
@@ -81,16 +78,15 @@ public interface CloudStore extends CloudReader, CloudRemover, CloudArchive, Clo
      * @param remedy what to do about it
      */
     record TargetFinding(Severity severity, String what, String remedy) {
-        /** How bad it is. */
         public enum Severity {
-            /** Good to know. */
+            /** The finding is informational. */
             NOTE,
             /** Data may be lost or unreadable: the target should not be used like this. */
             DANGER
         }
     }
 
-    /** What must hold of the key at the moment an object comes to stand there; decided by the target, atomically. */
+    /** A precondition that the target checks atomically when it commits a put. */
     sealed interface PutCondition {
         PutCondition ALWAYS = new Always();
         PutCondition IF_ABSENT = new IfAbsent();

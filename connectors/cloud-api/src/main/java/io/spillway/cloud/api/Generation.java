@@ -2,32 +2,29 @@ package io.spillway.cloud.api;
 
 import java.util.Optional;
 
-/** Which bytes under a key are meant: keys can be written again, generations cannot. */
+/** Selects one of the writes of a key. A key can be overwritten, but a generation is immutable. */
 public sealed interface Generation {
     Newest NEWEST = new Newest();
 
-    /** Whatever the key holds now. For looking; what has been looked at is then named exactly. */
+    /** Selects the key's current object. Use it for lookups, and an exact generation afterwards. */
     record Newest() implements Generation {}
 
     /** Names one write and no other. */
     sealed interface Exact extends Generation permits Version, Tagged {
-        /**
-         * What to store beside a pointer and to get back from it: the version id where the target has versions, else
-         * the entity tag.
-         */
+        /** Returns the generation by version ID if there is one, and otherwise by ETag. */
         static Exact of(Optional<String> version, String etag) {
             return version.<Exact>map(Version::new).orElseGet(() -> new Tagged(etag));
         }
     }
 
-    /** By the version id that the target gave. S3's id "null" is an id like any other; an empty one is none. */
+    /** Selects by version ID, which must not be empty. S3's ID "null" is an ordinary ID. */
     record Version(String id) implements Exact {
         public Version {
             requireText("version id", id);
         }
     }
 
-    /** By the entity tag, without quotes, on a target that has no versions. */
+    /** Selects by unquoted ETag, on an unversioned target. */
     record Tagged(String etag) implements Exact {
         public Tagged {
             requireText("entity tag", etag);

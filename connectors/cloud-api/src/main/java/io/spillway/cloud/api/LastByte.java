@@ -11,7 +11,7 @@ public final class LastByte {
 
     private LastByte() {}
 
-    /** As {@link CloudReader#open}. */
+    /** Opens a range of an object, with the contract of {@link CloudReader#open}. */
     @FunctionalInterface
     public interface Reader {
         CloudContent open(CloudRef ref, ReadRange range) throws CloudException;

@@ -26,7 +26,7 @@ public record Listing(List<Item> items, Optional<ListCursor> next) {
         }
     }
 
-    /** Something under a key. */
+    /** A listed object version or delete marker. */
     public sealed interface Item {
         CloudKey key();
     }
@@ -37,7 +37,7 @@ public record Listing(List<Item> items, Optional<ListCursor> next) {
      * @param archived whether it is in a class from which it has to be restored before it is read, as far as the listing tells
      */
     public record Stored(ExactRef ref, long length, Instant modified, boolean archived) implements Item {
-        /** One that can be read, or whose listing does not tell. */
+        /** Creates an item that is not known to be archived. */
         public Stored(ExactRef ref, long length, Instant modified) {
             this(ref, length, modified, false);
         }
@@ -48,7 +48,7 @@ public record Listing(List<Item> items, Optional<ListCursor> next) {
         }
     }
 
-    /** A mark that hides the older versions of its key. The port never makes one: somebody else removed the object. */
+    /** A delete marker. Spillway never creates one, so another program deleted the object. */
     public record Marker(ExactRef ref, Instant modified) implements Item {
         @Override
         public CloudKey key() {
@@ -60,17 +60,17 @@ public record Listing(List<Item> items, Optional<ListCursor> next) {
     public sealed interface ListCursor {
         ListCursor START = new Start();
 
-        /** At the first key. */
+        /** Starts at the first key. */
         record Start() implements ListCursor {}
 
-        /** Behind everything under this key. */
+        /** Resumes after all items of this key. */
         record AfterKey(CloudKey key) implements ListCursor {}
 
-        /** Behind this version (or, in a listing of uploads, this upload) of the key. */
+        /** Resumes after this version or upload of the key. */
         record AfterItem(CloudKey key, String id) implements ListCursor {}
     }
 
-    /** Whether a listing of uploads that goes on from the cursor has this one. */
+    /** Whether the upload sorts after the cursor. */
     public static boolean isAfter(UploadId upload, ListCursor after) {
         return switch (after) {
             case ListCursor.Start _ -> true;

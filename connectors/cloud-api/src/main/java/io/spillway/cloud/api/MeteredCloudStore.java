@@ -23,7 +23,7 @@ import io.spillway.cloud.api.UploadJournal.UploadId;
 public final class MeteredCloudStore extends ForwardingCloudStore {
     private record Meter(LongAdder made, LongAdder failed, LongAdder bytes) {}
 
-    /** A call that may fail in the port's ways; the journal's and the source's errors are those of a put alone. */
+    /** A call to the target. Only a put throws the additional exception, from its journal or source. */
     private interface Call<T, E extends Exception> {
         T make() throws CloudException, E;
     }
@@ -47,7 +47,7 @@ public final class MeteredCloudStore extends ForwardingCloudStore {
         }
     }
 
-    /** Counts on where this one has come to, for the same target opened anew. */
+    /** Wraps a reopened store of the same target, continuing these counters. */
     public MeteredCloudStore over(CloudStore store) {
         MeteredCloudStore next = new MeteredCloudStore(store, /* probing= */ false, parts);
         next.meters.putAll(meters);
@@ -61,7 +61,7 @@ public final class MeteredCloudStore extends ForwardingCloudStore {
         return view;
     }
 
-    /** The counts of now; calls that are under way count as made. */
+    /** Returns the current counts, including calls in progress. */
     public CloudUsage usage() {
         Map<CloudOperation, CloudUsage.Calls> calls = new EnumMap<>(CloudOperation.class);
         meters.forEach((operation, meter) -> calls.put(operation,
@@ -69,7 +69,7 @@ public final class MeteredCloudStore extends ForwardingCloudStore {
         return new CloudUsage(calls);
     }
 
-    /** The requests that multipart uploads have taken besides their calls, with parts of the usual size. */
+    /** Returns the number of extra requests of multipart uploads, assuming the default part size. */
     public long parts() {
         return parts.sum();
     }
@@ -199,18 +199,18 @@ public final class MeteredCloudStore extends ForwardingCloudStore {
         }
     }
 
-    /** What was asked of a target since it was opened, by operation; every operation is in it. */
+    /** The call counts of every operation since the target was opened. */
     public record CloudUsage(Map<CloudOperation, Calls> calls) {
         public CloudUsage {
             calls = Map.copyOf(calls);
         }
 
         /**
-         * Calls of one operation.
+         * The counts of one operation.
          *
-         * @param made all of them, as the port counts; an adapter may need several requests for one
-         * @param failed those among them that ended with an error
-         * @param bytes of objects that were read or stored, whatever the wire took
+         * @param made all calls; one call may need several requests
+         * @param failed the calls that failed
+         * @param bytes payload bytes read or stored, without protocol overhead
          */
         public record Calls(long made, long failed, long bytes) {}
 
@@ -219,7 +219,7 @@ public final class MeteredCloudStore extends ForwardingCloudStore {
         }
     }
 
-    /** The calls that a target is asked, for counting them and for making them fail. */
+    /** The kinds of call to a target, for metrics and fault injection. */
     public enum CloudOperation {
         OPEN, STAT, LIST, UPLOADS, PUT, DELETE, CANCEL, RESTORE, CAPABILITIES, INSPECT, RETAIN
     }

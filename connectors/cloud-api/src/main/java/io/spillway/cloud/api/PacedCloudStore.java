@@ -19,15 +19,17 @@ import io.spillway.line.pace.RateLimiter;
 import io.spillway.line.pace.Ticker;
 
 /**
- * Asks, sends and fetches no faster than its pace of the moment. All who use it share the pace. An interrupt ends a wait, and
- * the call goes on.
+ * Limits the request rate and bandwidth to a target, across all callers. An interrupt ends a wait, and the call
+ * proceeds.
  */
 public final class PacedCloudStore extends ForwardingCloudStore {
-    /** What waits for its turn goes in pieces of this, so that no connection is silent for long. */
+    /** Bodies are throttled in pieces of this size, so that no connection is idle for long. */
     private static final int PIECE_BYTES = 64 << 10;
-    /** Each large body gets this much a second, or is alone: a target gives up one that takes minutes. */
+    /**
+     * Concurrent large uploads each get at least this many bytes per second, because targets time out slow requests.
+     */
     private static final int LARGE_BYTES = 1 << 20;
-    /** Fewer ranges a second carry less than one connection does. */
+    /** Below this request rate, parallel range reads are slower than a single connection. */
     private static final int CALLS_FOR_RANGES = 16;
 
     private final Supplier<Pace> pace;
@@ -37,7 +39,7 @@ public final class PacedCloudStore extends ForwardingCloudStore {
     private final LargeBodies large = new LargeBodies();
     private final AtomicLong heldNanos = new AtomicLong();
 
-    /** What may go in a second; {@link Double#POSITIVE_INFINITY} is no limit. */
+    /** A rate limit in bytes and calls per second; {@link Double#POSITIVE_INFINITY} is unlimited. */
     public record Pace(double bytes, double calls) {
         public static final Pace FREE = new Pace(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
 
@@ -49,7 +51,7 @@ public final class PacedCloudStore extends ForwardingCloudStore {
         }
     }
 
-    /** Told of each call and each piece of a body. */
+    /** Is notified of each call and each transferred piece of a body. */
     @FunctionalInterface
     public interface Meter {
         void used(long bytes, long calls);
@@ -64,13 +66,16 @@ public final class PacedCloudStore extends ForwardingCloudStore {
         this.calls = new RateLimiter(() -> pace.get().calls(), Duration.ZERO, Ticker.SYSTEM);
     }
 
-    /** Empty under a low limit of calls, so that a read takes one request for each metachunk instead of many ranges. */
+    /**
+     * Returns empty under a low request rate limit, so that a read takes one request per metachunk instead of many
+     * ranges.
+     */
     @Override
     public Optional<Line> line() {
         return super.line().filter(_ -> pace.get().calls() >= CALLS_FOR_RANGES);
     }
 
-    /** How long calls have waited for their turn, all together. */
+    /** Returns the total time for which calls have been throttled. */
     public Duration held() {
         return Duration.ofNanos(heldNanos.get());
     }
@@ -81,13 +86,13 @@ public final class PacedCloudStore extends ForwardingCloudStore {
         }
     }
 
-    /** Lets so many large bodies go at once that none is too slow. */
+    /** Limits concurrent large uploads, so that each gets enough bandwidth. */
     private final class LargeBodies {
         private static final long LOOK_MILLIS = 1000;
         private int under;
 
         synchronized void begin() {
-            // An interrupted call goes on, since whoever interrupts wants it to end.
+            // An interrupted call stops waiting, so that it can end promptly.
             while (under >= Math.max(1, pace.get().bytes() / LARGE_BYTES) && !Thread.currentThread().isInterrupted()) {
                 try (var _ = Work.waitFor(Wait.QUEUE)) {
                     wait(LOOK_MILLIS);
@@ -218,7 +223,7 @@ public final class PacedCloudStore extends ForwardingCloudStore {
 
                 @Override
                 public int read(byte[] target, int at, int room) throws IOException {
-                    // An encrypted source gives 16 KiB at a time, and each piece is booked.
+                    // An encrypted source returns 16 KiB at a time; full pieces need fewer calls to the limiter.
                     int read = in.readNBytes(target, at, Math.min(room, PIECE_BYTES));
                     if (read == 0 && room > 0) {
                         return -1;

@@ -6,7 +6,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
-/** A checksum in the making. For one thread; spent once its digest has been taken. */
+/** An incremental checksum. It is not thread-safe, and is unusable after its digest has been taken. */
 public sealed interface RunningChecksum {
     static RunningChecksum of(Checksum.Algorithm algorithm) {
         return switch (algorithm) {
@@ -17,14 +17,14 @@ public sealed interface RunningChecksum {
         };
     }
 
-    /** For Content-MD5. It is never evidence, and so no {@link Checksum.Algorithm}. */
+    /** Returns an MD5 for Content-MD5. MD5 never verifies stored objects, so it is not a {@link Checksum.Algorithm}. */
     static RunningChecksum md5() {
         return digest("MD5");
     }
 
     void update(byte[] bytes, int from, int length);
 
-    /** The value, big end first. */
+    /** Returns the checksum as big-endian bytes. */
     byte[] digest();
 
     default String hex() {

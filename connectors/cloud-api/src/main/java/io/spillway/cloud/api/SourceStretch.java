@@ -9,8 +9,8 @@ import io.spillway.line.BulkInput;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stretch of a source on its way into an adapter's SDK. SDKs take a failure of the source for one of the network; this
- * remembers it, so that the put can pass it on. It may be opened again and by several threads.
+ * A byte range of a source, for a connector's SDK to read. SDKs mistake source errors for network errors, so this class
+ * records them for the put to rethrow. It may be opened repeatedly and concurrently.
  */
 public final class SourceStretch {
     private static final int BUFFER_BYTES = 64 * 1024;
@@ -33,15 +33,14 @@ public final class SourceStretch {
         this.length = length;
     }
 
-    /** In bytes. */
     public long length() {
         return length;
     }
 
     /**
-     * The stretch's bytes, and no other, to be sent. One that ends with the source also looks whether the source has more.
+     * Opens the range for uploading. The last range also checks that the source has no extra bytes.
      *
-     * @throws CorruptSourceException while reading, if the source has fewer or more bytes than it says
+     * @throws CorruptSourceException while reading, if the source differs from its declared length
      */
     public InputStream open() throws IOException {
         return opened(source::openToSend);

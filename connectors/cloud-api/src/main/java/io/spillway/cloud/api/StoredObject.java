@@ -18,18 +18,20 @@ import io.spillway.cloud.api.CloudRef.ExactRef;
  */
 public record StoredObject(CloudKey key, Optional<String> version, String etag, long length,
         Optional<Checksum> evidence, Instant modified, Optional<String> mark, Optional<Instant> lockedUntil) {
-    /** One that nobody has put a mark or a lock on. */
+    /** Creates a description without a writer's mark or a lock. */
     public StoredObject(CloudKey key, Optional<String> version, String etag, long length, Optional<Checksum> evidence,
             Instant modified) {
         this(key, version, etag, length, evidence, modified, Optional.empty(), Optional.empty());
     }
 
-    /** The name of exactly this write. */
+    /** Returns a reference to exactly this generation. */
     public ExactRef ref() {
         return new ExactRef(key, Generation.Exact.of(version, etag));
     }
 
-    /** Whether both describe the same write with the same proof; the times, which targets round, do not count. */
+    /**
+     * Whether both describe the same generation with the same checksum. Times are ignored, because targets round them.
+     */
     public boolean provesSameAs(StoredObject other) {
         return key.equals(other.key) && version.equals(other.version) && etag.equals(other.etag)
                 && length == other.length && evidence.isPresent() && evidence.equals(other.evidence);

@@ -13,10 +13,10 @@ import io.spillway.line.TransferMemory;
 import io.spillway.line.Window;
 
 /**
- * An object of a target as a source: to be put into another one, or to be read again for its digest. What the target refuses
- * is an {@link IOException} with the {@link CloudException} as its cause.
+ * Reads a stored object as a source, to copy or checksum it. A {@link CloudException} is wrapped in an
+ * {@link IOException}.
  *
- * @param length and checksum that its bytes should have
+ * @param length the expected length in bytes
  */
 public record StoredSource(CloudReader target, CloudRef object, long length, String crc32c) implements CloudSource {
     @Override
@@ -31,7 +31,7 @@ public record StoredSource(CloudReader target, CloudRef object, long length, Str
         }
     }
 
-    /** A range as a stream that fails in the same way. A long one comes by concurrent requests. */
+    /** Streams a range, wrapping target errors in {@link IOException}. A long range uses concurrent requests. */
     public static InputStream stream(CloudReader target, CloudRef object, long offset, long length) throws IOException {
         Download.Source ranges = (from, count) -> {
             try {
@@ -45,7 +45,7 @@ public record StoredSource(CloudReader target, CloudRef object, long length, Str
                 : ranges.open(offset, length);
     }
 
-    /** Any content as a stream that fails in the same way. */
+    /** Adapts a download to a stream, wrapping target errors in {@link IOException}. */
     public static InputStream stream(CloudContent content) {
         return new Body(content);
     }

@@ -6,13 +6,13 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * The CRC-32C of a source, made of those of its stretches as they are read, in any order and by any number of streams. So a source
- * that is read to be sent in parts knows its checksum at the end, and none of its bytes is read for that alone.
+ * Combines a source's CRC-32C from those of fixed-size blocks, which any number of streams may read in any order. A
+ * multipart upload therefore needs no extra read for its checksum.
  */
 public final class StretchedCrc32c {
-    /** Parts are a whole number of these, except for the largest objects. */
+    /** The block size. Part sizes are multiples of it, except for the largest objects. */
     public static final int STRETCH = 4 << 20;
-    /** CRC-32C's, reflected. */
+    /** The CRC-32C polynomial in reflected bit order. */
     private static final int POLYNOMIAL = 0x82F63B78;
     /** The polynomial 1: the lowest power stands in the highest bit. */
     private static final int ONE = 1 << 31;
@@ -21,7 +21,6 @@ public final class StretchedCrc32c {
     private final long length;
     private final AtomicLongArray stretches;
 
-    /** @param length of the source */
     public StretchedCrc32c(long length) {
         this.length = length;
         this.stretches = new AtomicLongArray(Math.toIntExact((length + STRETCH - 1) / STRETCH));
@@ -30,11 +29,11 @@ public final class StretchedCrc32c {
         }
     }
 
-    /** What one stream reads from an offset on. For one thread. */
+    /** Checksums the blocks that one stream reads. It is not thread-safe. */
     public final class Reading {
         private RunningChecksum running = RunningChecksum.of(Checksum.Algorithm.CRC32C);
         private long at;
-        /** Where the stretch begins that is summed; what comes before belongs to one whose beginning was not read. */
+        /** The offset of the current block. Earlier bytes belong to a partly read block and are skipped. */
         private long begin;
 
         private Reading(long offset) {
@@ -42,7 +41,6 @@ public final class StretchedCrc32c {
             this.begin = (offset + STRETCH - 1) / STRETCH * STRETCH;
         }
 
-        /** Takes in the bytes that come next. */
         public void update(byte[] bytes, int from, int count) {
             int next = from + (int) Math.min(count, Math.max(0, begin - at));
             at += next - from;
@@ -60,21 +58,16 @@ public final class StretchedCrc32c {
         }
     }
 
-    /** For a stream that begins at this offset of the source. */
     public Reading readingFrom(long offset) {
         return new Reading(offset);
     }
 
-    /** Of the whole source, 8 lower-case hex digits; empty until all of it has been read. */
+    /** Returns the whole source's CRC-32C as 8 lower-case hex digits; empty until all of it has been read. */
     public Optional<String> hex() {
         return of(0, length).map(HexFormat.of()::formatHex);
     }
 
-    /**
-     * Of some of the bytes, as 4 bytes.
-     *
-     * @return empty if they do not begin and end where stretches do, or have not all been read
-     */
+    /** Returns the CRC-32C of a range as 4 bytes; empty unless the range is block-aligned and fully read. */
     public Optional<byte[]> of(long from, long count) {
         if (from % STRETCH != 0 || count % STRETCH != 0 && from + count != length) {
             return Optional.empty();

@@ -26,7 +26,7 @@ public record TargetCapabilities(Versions versions, Set<PutCondition.Kind> condi
 
     /** What a stat proves. */
     public enum StatEvidence {
-        /** The digest that the target stored when it took the bytes in, and checks them against by itself. */
+        /** A stat returns the checksum stored at upload, which the target verifies internally. */
         STORED,
         /** The bytes were read again now, and a difference is {@link CloudException.Corrupt}; costs a full read. */
         READ_AGAIN,
@@ -35,21 +35,21 @@ public record TargetCapabilities(Versions versions, Set<PutCondition.Kind> condi
     }
 
     /**
-     * What the target vouches for.
+     * The checksums that the target reports.
      *
-     * @param small the algorithm of an object under {@link Parts#resumableFrom}, over the whole object
-     * @param large the same for one that is sent in parts, over the whole object unless the evidence says otherwise
-     * @param stat what the evidence of a stat is worth
+     * @param small the whole-object algorithm below {@link Parts#resumableFrom}
+     * @param large the algorithm of multipart uploads, whose checksum may be composite
+     * @param stat what a stat verifies
      */
     public record Evidence(Checksum.Algorithm small, Checksum.Algorithm large, StatEvidence stat) {}
 
     /**
-     * How large objects are cut.
+     * Multipart upload limits.
      *
-     * @param resumableFrom bytes from which a put is sent in parts and can be resumed
-     * @param bytes of a part; the adapter takes larger ones where the most parts would not do
-     * @param leastBytes that the target takes as a part, the last one aside
-     * @param most parts of an object
+     * @param resumableFrom the size from which a put is multipart and resumable
+     * @param bytes the part size, which grows if there would be too many parts
+     * @param leastBytes the minimum size of all parts but the last
+     * @param most the maximum number of parts
      */
     public record Parts(long resumableFrom, long bytes, long leastBytes, int most, Unfinished unfinished) {
         public Parts(long resumableFrom, long bytes, long leastBytes, int most) {
@@ -59,7 +59,7 @@ public record TargetCapabilities(Versions versions, Set<PutCondition.Kind> condi
 
     /** What becomes of the parts of an upload that nobody finishes. */
     public enum Unfinished {
-        /** They stay until the upload, which {@link CloudReader#uploads} lists, is cancelled. */
+        /** The parts remain until the upload, which {@link CloudReader#uploads} lists, is cancelled. */
         LISTED,
         /** The target deletes them after some days. It lists no uploads, and cancelling one does nothing. */
         EXPIRING
@@ -67,15 +67,15 @@ public record TargetCapabilities(Versions versions, Set<PutCondition.Kind> condi
 
     /** Whether there are classes from which an object has to be restored before it is read. */
     public enum Archives {
-        /** Everything is read at once. */
+        /** No object needs a restore. */
         NONE,
         /** A read of an object in such a class is {@link CloudException.Archived} until it is restored. */
         RESTORED_FIRST
     }
 
-    /** Whether somebody can set up a bucket so that it keeps objects for a time whatever is asked. */
+    /** Whether buckets of this kind support object lock. */
     public enum Locks {
-        /** No. */
+        /** Objects cannot be locked. */
         NONE,
         /** A removal is {@link CloudException.AccessDenied} until the lock ends. */
         REMOVED_LATER,

@@ -27,12 +27,15 @@ public record TargetIdentity(String kind, String endpoint, String container, Str
         this(kind, endpoint, container, prefix, Optional.empty());
     }
 
-    /** Of two targets as one: then a pointer tells what each of them is. One that is not known is empty. */
+    /** Returns a pair's identity from its members' fingerprints. An unknown member's fingerprint is empty. */
     public static TargetIdentity pair(String first, String second) {
         return new TargetIdentity(PAIR, "", first + "+" + second, "");
     }
 
-    /** Whether it is what a pointer names. Where one target of a pair is not known, the other decides. */
+    /**
+     * Whether a pointer's fingerprint matches this target. If one member of a pair is unknown, only the other is
+     * compared.
+     */
     public boolean is(String pointed) {
         String own = fingerprint();
         return own.equals(pointed) || (kind.equals(PAIR) && (own.startsWith("+") && pointed.endsWith(own)
@@ -43,14 +46,13 @@ public record TargetIdentity(String kind, String endpoint, String container, Str
         return kind.equals(FOLDER);
     }
 
-    /** For people, in messages. */
     @Override
     public String toString() {
         return "the " + kind + " target " + container + (prefix.isEmpty() ? "" : "/" + prefix)
                 + (endpoint.isEmpty() ? "" : " at " + endpoint);
     }
 
-    /** Of a pair, those of both members with a plus between them. */
+    /** Returns a hash of the identity, or for a pair both members' fingerprints joined by a plus. */
     public String fingerprint() {
         if (kind.equals(PAIR)) {
             return container;
@@ -58,7 +60,7 @@ public record TargetIdentity(String kind, String endpoint, String container, Str
         if (pinned.isPresent()) {
             return pinned.get();
         }
-        // Each field behind its length, so that no two identities run together to the same text.
+        // Length prefixes keep the concatenation unambiguous.
         String text = Stream.of("spillway-target-1", kind, endpoint, container, prefix)
                 .map(field -> field.length() + ":" + field).collect(Collectors.joining(","));
         RunningChecksum sum = RunningChecksum.of(Checksum.Algorithm.SHA256);

@@ -18,10 +18,10 @@ public interface UploadJournal {
     /** The upload that was recorded and not cleared. */
     Optional<UploadId> find() throws IOException;
 
-    /** Called when the object stands or the upload is known to be gone; nothing recorded is no error. */
+    /** Forgets the recorded upload, if any, once it has completed or is known to be gone. */
     void clear() throws IOException;
 
-    /** A journal that lasts as long as the process: for uploads that nobody goes on with after a crash. */
+    /** A journal for uploads that are not resumed after a crash. */
     final class InMemoryUploadJournal implements UploadJournal {
         private final AtomicReference<@Nullable UploadId> upload = new AtomicReference<>();
 

@@ -1,8 +1,9 @@
 /**
- * The port to a cloud target: reading, listing, writing and removing whole objects by key and exact generation, with
- * the identity and the ownership of a target, and a decorator that counts. Adapters (S3, B2, a folder) stand in
- * sibling modules and run the contract suite of this module's tests. No vendor's type, no framework and no retry may
- * come in here: a call is tried again by the adapter's SDK alone.
+ * The interface to cloud targets. {@code CloudStore} reads, lists, writes and deletes objects by key and generation,
+ * {@code CloudException} classifies its failures, and {@code TargetProvider} validates and opens one type of target.
+ *
+ * <p>Connectors live in sibling modules and run this module's contract tests. Vendor types, frameworks and retries do
+ * not belong here: only a connector's SDK retries.
  */
 @NullMarked
 package io.spillway.cloud.api;

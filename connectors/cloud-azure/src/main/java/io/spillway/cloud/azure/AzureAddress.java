@@ -39,7 +39,7 @@ record AzureAddress(URI endpoint, Optional<String> container) {
                 path.stream().skip(account).findFirst());
     }
 
-    /** Empty unless it is an HTTP URL without login and query. */
+    /** Parses an HTTP or HTTPS URL without login and query, and returns empty for anything else. */
     static Optional<URI> plain(String url) {
         try {
             return Optional.of(URI.create(TargetSettings.endpoint(url)))
@@ -49,7 +49,7 @@ record AzureAddress(URI endpoint, Optional<String> container) {
         }
     }
 
-    /** Empty for a custom domain. */
+    /** Returns the storage account's name; empty for a custom domain. */
     Optional<String> account() {
         String host = endpoint.getHost();
         return host.contains(".blob.")

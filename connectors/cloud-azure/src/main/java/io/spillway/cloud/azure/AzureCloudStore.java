@@ -182,7 +182,7 @@ final class AzureCloudStore implements CloudStore {
     @Override
     public CloudContent open(CloudRef ref, ReadRange range) throws CloudException {
         if (tiers.apply(ref.key()) == AzureTier.ARCHIVE) {
-            // The copy first, which saves two round trips for each range.
+            // Trying the restored copy first saves two round trips for each range.
             Optional<CloudContent> copy = restores.open(ref, range);
             return copy.isPresent() ? copy.get() : reads.openIfOnline(ref, range);
         }

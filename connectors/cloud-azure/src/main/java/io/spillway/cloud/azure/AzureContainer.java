@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The SDK's clients for one target, and the names of its blobs. */
 final class AzureContainer {
-    /** The first with startFrom in listings. */
+    /** This is the first API version whose listings support startFrom. */
     private static final BlobServiceVersion VERSION = BlobServiceVersion.V2026_02_06;
     private static final int RETRIES = 3;
 
@@ -101,7 +101,7 @@ final class AzureContainer {
         }
     }
 
-    /** Listings leave the quotes out, and headers have them. */
+    /** ETags are quoted in headers but not in listings. */
     static String unquoted(@Nullable String etag) {
         return Objects.requireNonNullElse(etag, "").replace("\"", "");
     }

@@ -61,7 +61,7 @@ final class AzureCredentials {
         return find(ACCOUNT, "[a-z0-9]{3,24}", "the storage account's name, 3 to 24 of a-z and 0-9");
     }
 
-    /** Empty if the credentials name no account. */
+    /** Returns the storage account's address, or empty if the credentials name no account. */
     Optional<AzureAddress> address() throws InvalidTargetException {
         Optional<String> url = find(SAS).filter(sas -> sas.indexOf('?') > 0)
                 .map(sas -> sas.substring(0, sas.indexOf('?')));

@@ -54,9 +54,9 @@ import reactor.core.scheduler.Schedulers;
  * timeouts work as they do for the other clouds.
  */
 final class AzureHttp implements HttpClient, AutoCloseable {
-    /** In a request's context: the {@link SourceStretch} that is its body. */
+    /** This request context key holds the {@link SourceStretch} that is the request body. */
     static final String UPLOAD = "spillway.upload";
-    /** In a request's context: the caller reads and closes a successful answer. */
+    /** This request context key indicates that the caller reads and closes a successful response. */
     static final String DOWNLOAD = "spillway.download";
 
     private static final Duration SILENCE = Duration.ofSeconds(30);

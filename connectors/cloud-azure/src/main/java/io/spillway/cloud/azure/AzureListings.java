@@ -60,7 +60,7 @@ record AzureListings(AzureContainer container) {
                 : Optional.empty());
     }
 
-    /** Empty unless the account has, or had, versioning. */
+    /** Lists a blob's previous versions, which exist only if the account has or had versioning. */
     List<BlobItem> previousVersions(CloudKey key) throws CloudException {
         return AzureExceptions.call(container.doing("listing the versions of", key), Effect.NONE,
                 () -> items(key.value(), "", FEW).stream().takeWhile(item -> name(item).equals(key.value()))

@@ -35,7 +35,7 @@ sealed interface AzureLogin {
                                     .toInstant()));
                 }
             } catch (IllegalArgumentException | DateTimeParseException _) {
-                // Their messages quote the token.
+                // These exceptions are dropped, because their messages quote the token.
             }
             throw new InvalidTargetException(
                     "the SAS is incomplete or malformed; copy the whole token or URL, which contains sig=");
@@ -71,7 +71,7 @@ sealed interface AzureLogin {
             }
         }
 
-        /** The cause and the remedy, once it has expired. */
+        /** Returns an error message if the SAS has expired. */
         Optional<String> expired(Instant now) {
             return expiry.filter(now::isAfter).map(
                     end -> "the SAS expired at " + end + "; replace the credentials with a new one");

@@ -43,9 +43,9 @@ import io.spillway.line.Parts;
 record AzurePuts(AzureContainer container, AzureReads reads, AzureRemovals removals, Lane lane) {
     /** Azure's limit. */
     static final int MAX_BLOCKS = 50_000;
-    /** Metadata by which a put knows its own blob after a lost answer. */
+    /** The metadata entry by which a put recognises its own blob after a lost response. */
     private static final String PUT = "spillwayput";
-    /** From this size, a request for earlier blocks pays even if the journal knows none, as that of a mirror does not. */
+    /** From this size, staged blocks are looked up even if the journal has no upload, as when a mirror is written. */
     private static final long WORTH_ASKING = 1L << 30;
 
     StoredObject put(CloudKey key, CloudSource source, AzureTier tier, PutCondition condition, UploadJournal journal)

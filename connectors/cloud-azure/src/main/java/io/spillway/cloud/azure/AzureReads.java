@@ -83,7 +83,7 @@ record AzureReads(AzureContainer container, AzureListings listings) {
                     .map(BlockId::crc32c);
         }
         if (blob.isArchived()) {
-            // It came in the commit that named the verified blocks, and any later write changes the entity tag.
+            // The CRC was stored by the commit of the verified blocks, and any later write changes the ETag.
             return stated.map(HexFormat::fromHexDigits);
         }
         String doing = container.doing("listing the blocks of", blob.key());
@@ -199,7 +199,7 @@ record AzureReads(AzureContainer container, AzureListings listings) {
             try {
                 in.close();
             } catch (IOException _) {
-                // Every byte has come.
+                // The whole body was received, so a failed close is harmless.
             }
         }
     }

@@ -18,7 +18,7 @@ import io.spillway.cloud.azure.AzureExceptions.Effect;
 
 /** Deletes blobs, and the versions that an account with versioning would keep on the bill. */
 record AzureRemovals(AzureContainer container, AzureReads reads) {
-    /** Requests for single blobs in flight; the pool has so many connections beside its lanes. */
+    /** The connection pool reserves this many connections besides its transfer lanes. */
     private static final int AT_ONCE = 32;
 
     /** Succeeds if the blob is absent. */
@@ -31,7 +31,7 @@ record AzureRemovals(AzureContainer container, AzureReads reads) {
             // An earlier attempt may have got no further than to make it a previous version.
             delete(reads.find(ref.ref()));
         } catch (CloudException.NotFound _) {
-            // Deleted before.
+            // The blob is already deleted.
         }
     }
 
@@ -86,7 +86,10 @@ record AzureRemovals(AzureContainer container, AzureReads reads) {
         void take(T item) throws CloudException;
     }
 
-    /** Takes the steps concurrently, and returns their failures in order. An outage ends them all, rather than timing out for each. */
+    /**
+     * Processes the items concurrently, and returns their failures in order. An outage fails all remaining items at
+     * once.
+     */
     static <T> List<Optional<CloudException>> each(List<T> items, Step<T> step) {
         var outage = new AtomicReference<Optional<CloudException>>(Optional.empty());
         return items.stream()

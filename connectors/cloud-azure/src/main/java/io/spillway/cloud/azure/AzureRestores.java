@@ -43,7 +43,7 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
     static final String FOLDER = ".rehydrated/";
     private static final String DAYS = "spillwaydays";
 
-    /** Names the exact write, so that a copy never stands in for other bytes. */
+    /** Derives the rehydrated copy's key from the exact generation, so that it never serves other bytes. */
     private static CloudRef copyOf(CloudKey key, String etag) {
         byte[] name = (key + "\n" + etag).getBytes(StandardCharsets.UTF_8);
         RunningChecksum digest = RunningChecksum.of(Checksum.Algorithm.SHA256);
@@ -59,7 +59,7 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
         }
     }
 
-    /** Empty unless a finished copy has the range. */
+    /** Opens a range of a blob's restored copy, or returns empty if no finished copy has the range. */
     Optional<CloudContent> open(CloudRef ref, ReadRange range) throws CloudException {
         String etag = ref.generation() instanceof Generation.Tagged tagged ? tagged.etag() : reads.find(ref).etag();
         try {

@@ -44,7 +44,7 @@ final class AzureSpellings {
 
     private AzureSpellings() {}
 
-    /** As {@link io.spillway.cloud.api.provider.TargetProvider#credentialSpellings}. */
+    /** Implements {@link io.spillway.cloud.api.provider.TargetProvider#credentialSpellings} for Azure. */
     static Map<String, String> credentials(Map<String, String> fields) {
         String line = fields.getOrDefault("", "");
         for (Map.Entry<String, String> bare : BARE.entrySet()) {

@@ -80,7 +80,7 @@ public final class AzureTargetProvider implements TargetProvider {
             target(settings);
             return settings;
         } catch (IllegalArgumentException e) {
-            throw new InvalidTargetException("the target cannot be described so: " + e.getMessage(), e);
+            throw new InvalidTargetException("invalid target settings: " + e.getMessage(), e);
         }
     }
 
@@ -156,7 +156,7 @@ public final class AzureTargetProvider implements TargetProvider {
             case "COLD", "GLACIER_IR" -> "GLACIER_IR";
             case "ARCHIVE", "GLACIER" -> "GLACIER";
             default -> throw new InvalidTargetException(
-                    "--class " + given + " is no access tier of Azure; write Hot, Cool, Cold or Archive").forOption("class");
+                    "--class " + given + " is not an Azure access tier; write Hot, Cool, Cold or Archive").forOption("class");
         };
     }
 

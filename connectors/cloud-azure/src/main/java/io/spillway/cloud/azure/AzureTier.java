@@ -5,7 +5,7 @@ import java.util.Locale;
 enum AzureTier {
     HOT, COOL, COLD, ARCHIVE;
 
-    /** As Azure spells it. */
+    /** Returns the tier's name as Azure spells it. */
     @Override
     public String toString() {
         return name().charAt(0) + name().substring(1).toLowerCase(Locale.ROOT);

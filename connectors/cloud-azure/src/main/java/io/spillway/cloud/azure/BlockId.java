@@ -24,7 +24,7 @@ record BlockId(int index, String md5, int crc32c) {
                 ByteBuffer.wrap(crc.digest()).getInt());
     }
 
-    /** Empty for another program's name. */
+    /** Parses a block ID, or returns empty if another program wrote it. */
     static Optional<BlockId> parse(String name) {
         if (!name.matches("[A-Za-z0-9+/]{32}")) {
             return Optional.empty();

@@ -27,7 +27,7 @@ import reactor.core.publisher.Mono;
 
 /** Tokens of Microsoft Entra ID, which the SDK caches and renews. Tells a refusal, which pauses the target, from an outage. */
 final class EntraTokens implements TokenCredential {
-    /** The same in all of Azure's clouds. */
+    /** The token scope is the same in all of Azure's clouds. */
     private static final String SCOPE = "https://storage.azure.com/.default";
     /** A guess: login services throttle by the second. */
     private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
@@ -71,7 +71,10 @@ final class EntraTokens implements TokenCredential {
                 .onErrorMap(failure -> new IllegalStateException(translate(failure)));
     }
 
-    /** Without Reactor's note of a blocking call, which would pass for an earlier attempt. */
+    /**
+     * Fetches a token. A failure omits Reactor's note of a blocking call, which would be mistaken for an earlier
+     * attempt.
+     */
     @Override
     public AccessToken getTokenSync(TokenRequestContext request) {
         try {
@@ -105,7 +108,7 @@ final class EntraTokens implements TokenCredential {
     private static final class Answers extends HttpPipelineSyncPolicy {
         private volatile int status;
 
-        /** Without a retry policy, since the token library has its own. */
+        /** Builds a pipeline without a retry policy, since the token library has its own. */
         HttpPipeline over(HttpClient http) {
             return new HttpPipelineBuilder().httpClient(http).policies(this).build();
         }

@@ -174,7 +174,7 @@ final class B2Authorizer implements B2AccountAuthorizer {
     private static final class Bucket {
         @B2Json.required
         private final String id;
-        /** Null once the bucket is deleted. */
+        /** The name is null once the bucket is deleted. */
         @B2Json.optional
         private final @Nullable String name;
 

@@ -11,7 +11,7 @@ import com.backblaze.b2.client.webApiHttpClient.B2WebApiHttpClientImpl;
 import io.spillway.cloud.api.network.Network;
 import io.spillway.cloud.b2.B2CloudStore.B2Credentials;
 
-/** Makes the SDK's client, with a bound on everything. */
+/** Builds the SDK's client with limits on time, retries and connections. */
 final class B2Clients {
     static final String USER_AGENT = "spillway";
 

@@ -49,8 +49,8 @@ public final class B2CloudStore implements CloudStore {
     private final B2Retention retention;
 
     /**
-     * Opens without a call. The credentials are asked for whenever a token is needed, so that a key of the same account can
-     * take the place of another one under way.
+     * Opens the store without a request. Credentials are fetched for each new token, so a key can be rotated within the
+     * same account.
      */
     public B2CloudStore(B2Target target, B2Settings settings, Supplier<B2Credentials> credentials) {
         this(target, settings, Network.DEFAULT, credentials);
@@ -139,7 +139,7 @@ public final class B2CloudStore implements CloudStore {
 
     @Override
     public Optional<Duration> longestLock() {
-        // Backblaze's guide to Object Lock.
+        // The limit comes from Backblaze's guide to Object Lock.
         return Optional.of(Duration.ofDays(3000));
     }
 
@@ -153,7 +153,7 @@ public final class B2CloudStore implements CloudStore {
         place.client().close();
     }
 
-    /** An application key of B2; shown nowhere but to the SDK's authorizer. */
+    /** A B2 application key, which only the authorizer can read. */
     public static final class B2Credentials {
         private final String applicationKeyId;
         private final String applicationKey;

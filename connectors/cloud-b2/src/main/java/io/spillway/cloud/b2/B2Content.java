@@ -15,8 +15,8 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudReader.CloudContent;
 
 /**
- * The body of an answer. The SDK hands it to a sink and takes it back when the sink returns; here the sink keeps it, on a
- * virtual thread of its own, until the reader has closed it, and the reader reads meanwhile.
+ * A download's response body. The SDK closes the stream when its sink returns, so the sink blocks on a virtual thread
+ * until the reader is done.
  */
 final class B2Content implements CloudContent {
     private static final String LENGTH = "[0-9]{1,15}";
@@ -47,7 +47,7 @@ final class B2Content implements CloudContent {
             String length = begun.headers().getValueOrNull(B2Headers.CONTENT_LENGTH);
             if (length == null || !length.matches(LENGTH)) {
                 sink.end.complete(End.CUT);
-                throw new CloudException.Unavailable(doing + ": the answer does not tell its length",
+                throw new CloudException.Unavailable(doing + ": the response does not state its length",
                         B2Exceptions.RETRY_AFTER);
             }
             return new B2Content(doing, sink, begun.headers(),
@@ -84,7 +84,7 @@ final class B2Content implements CloudContent {
         }
     }
 
-    /** Bytes that nobody wants are not waited for: the connection goes with them. */
+    /** Drops the connection instead of draining unread bytes. */
     @Override
     public void close() {
         sink.end.complete(body.left() == 0 ? End.REACHED : End.CUT);
@@ -104,7 +104,7 @@ final class B2Content implements CloudContent {
             try {
                 download.into(this);
             } catch (B2Exception | RuntimeException | Error e) {
-                // Where the body has begun its reader has met the fault already, or has left.
+                // This has no effect once the body has started, when the reader has already seen the error or closed.
                 begun.completeExceptionally(e);
             }
         }

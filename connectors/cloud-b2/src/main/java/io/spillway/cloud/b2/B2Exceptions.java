@@ -12,13 +12,13 @@ import com.backblaze.b2.client.exceptions.B2UnauthorizedException;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.network.Network;
 
-/** What B2's answers and the SDK's failures mean to a caller of the port; classified here and nowhere else. */
+/** Translates B2 responses and SDK failures into {@link CloudException}. No other class classifies them. */
 final class B2Exceptions {
-    /** What a call can have done when no answer comes. */
+    /** What a request may have changed if its response is lost. */
     enum Effect {
-        /** Nothing that a reader could see: reads, parts, cancelling. */
+        /** The request changes nothing visible, as with reads, part uploads and cancels. */
         NONE,
-        /** It may have made or removed an object. */
+        /** The request may have created or deleted an object. */
         VISIBLE
     }
 
@@ -36,7 +36,7 @@ final class B2Exceptions {
 
     private B2Exceptions() {}
 
-    /** {@code doing} says what was tried on which file. */
+    /** @param doing the operation and file, for the message */
     static CloudException translated(String doing, Effect effect, B2Exception e) {
         if (e instanceof B2NetworkBaseException) {
             return unanswered(doing, effect, e);
@@ -60,17 +60,20 @@ final class B2Exceptions {
             case "bad_bucket_id" -> new CloudException.Refused(doing, "the bucket does not exist", e);
             case ABSENT, "no_such_file" -> new CloudException.NotFound(doing + ": there is no such file or version", e);
             case "part_sha1_mismatch" -> wrongBytes(doing, e);
-            // Parts are listed and sent again, tokens are made anew.
+            // A retry uploads missing parts again and gets a new token.
             case "missing_part", "auth_token_limit" -> unavailable(doing, e);
             default -> SHA1_MISMATCH.matcher(text(e)).find() ? wrongBytes(doing, e) : refused(doing, e);
         };
     }
 
     private static CloudException wrongBytes(String doing, B2Exception e) {
-        return new CloudException.Corrupt(doing + ": other bytes arrived than were sent: " + describe(e), e);
+        return new CloudException.Corrupt(doing + ": checksum mismatch in transit: " + describe(e), e);
     }
 
-    /** A 404 of something in between, which is no answer of B2's, proves nothing; answers to HEAD have B2's own code. */
+    /**
+     * A 404 without a B2 error code may come from a proxy, so it does not mean that the file is missing. HEAD responses
+     * do get B2's code.
+     */
     private static CloudException missing(String doing, B2Exception e) {
         return switch (e.getCode()) {
             case "not_found", "no_such_file", ABSENT ->
@@ -79,13 +82,13 @@ final class B2Exceptions {
         };
     }
 
-    /** Whether a request was refused as it was. Where it names nothing but an id, that cannot be one or is of nothing. */
+    /** Whether B2 reported a bad request. For a request that holds only an ID, that ID is malformed or unknown. */
     static boolean isBadRequest(CloudException e) {
         return e.getCause() instanceof B2BadRequestException bad
                 && (bad.getCode().equals("bad_request") || bad.getCode().equals("invalid_file_id"));
     }
 
-    /** Whether the service said that this version is not there, and not merely something that is not there. */
+    /** Whether B2 reported specifically that this file version does not exist. */
     static boolean isAbsent(CloudException e) {
         return e.getCause() instanceof B2BadRequestException bad && bad.getCode().equals(ABSENT);
     }
@@ -106,7 +109,7 @@ final class B2Exceptions {
         return new CloudException.AccessDenied(doing + ": " + describe(e) + "; " + remedy, e);
     }
 
-    /** Caps of an account; and locks on files, which forbid no reads. */
+    /** A 403 means an account cap or, for changes only, a file lock. */
     private static CloudException forbidden(String doing, Effect effect, B2Exception e) {
         if (effect == Effect.NONE || e.getCode().endsWith("cap_exceeded")) {
             return new CloudException.Refused(doing, describe(e)
@@ -144,7 +147,7 @@ final class B2Exceptions {
                         e);
     }
 
-    /** The SDK's own: an answer that it cannot read, or a wait that was interrupted. */
+    /** Translates the SDK's local errors: an unparsable response or an interrupted wait. */
     private static CloudException local(String doing, Effect effect, B2Exception e) {
         return switch (effect) {
             case NONE -> new CloudException.Unavailable(doing + ": " + describe(e), RETRY_AFTER, e);

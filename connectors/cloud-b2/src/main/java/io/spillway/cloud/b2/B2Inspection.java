@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Looks at a bucket's settings, and at what the key may do, for what would remove, hide or strand our objects. */
 final class B2Inspection {
-    /** Without any of these a target is of no use, holds what can never be removed, or has rules that nobody can see. */
+    /** A target needs these capabilities to store, read and delete objects, and to see lifecycle rules. */
     private static final List<String> NEEDED = List.of(B2Capabilities.DELETE_FILES, B2Capabilities.LIST_BUCKETS,
             B2Capabilities.LIST_FILES, B2Capabilities.READ_FILES, B2Capabilities.WRITE_FILES);
 
@@ -107,7 +107,7 @@ final class B2Inspection {
                         "nothing, if it is meant: what Spillway no longer needs is refused and paid for until the lock ends"));
             }
         } catch (B2ForbiddenException _) {
-            // The key may not see it. A lock only delays removals, and each of those is tried again.
+            // The key may not read the lock configuration. Locks only delay deletes, which are retried.
         }
     }
 }

@@ -23,9 +23,8 @@ import io.spillway.cloud.api.UploadJournal;
 import io.spillway.cloud.api.UploadJournal.UploadId;
 
 /**
- * Storing objects in parts. The source is read twice: for the digests of its parts, which the file is begun with, and to
- * send them. The id of the file is known from its beginning, so that a finish without an answer is asked for and not
- * guessed.
+ * Uploads large files in parts. The source is read twice, because the part checksums are needed to start the file. Its
+ * ID is known from the start, so the outcome of an unanswered finish can be looked up.
  */
 final class B2LargePuts {
     /** B2's limit. */
@@ -84,7 +83,7 @@ final class B2LargePuts {
         return Math.max(wanted, Math.ceilDiv(source.length(), MAX_PARTS));
     }
 
-    /** Empty if the file was begun for other bytes. */
+    /** Resumes an earlier upload. Returns empty if that was started for different content. */
     private Optional<StoredObject> resume(CloudKey key, CloudSource source, PartDigests digests, Begun begun)
             throws CloudException, IOException {
         if (begun.finished) {
@@ -95,12 +94,14 @@ final class B2LargePuts {
         if (StoredFile.info(place.file(key), source.label(), digests.info()).equals(begun.file.getFileInfo())) {
             return Optional.of(finish(upload, source, digests, partsOf(upload)));
         }
-        // Begun for other bytes, and says so: its info cannot be changed.
+        // The upload was started for different content, and its file info is immutable.
         cancel(upload);
         return Optional.empty();
     }
 
-    /** Going on with wrong bytes cannot succeed, so that an earlier attempt with them is cancelled. */
+    /**
+     * Computes the part checksums. If the source is corrupt, cancels any earlier upload, which could never complete.
+     */
     private PartDigests digests(CloudKey key, CloudSource source, long partBytes, UploadJournal journal)
             throws CloudException, IOException {
         try {
@@ -132,7 +133,7 @@ final class B2LargePuts {
     }
 
     private Map<Integer, B2Part> partsOf(UploadId upload) throws CloudException {
-        return place.call(place.doing("going on with", upload.key()), B2Exceptions.Effect.NONE, () -> {
+        return place.call(place.doing("resuming", upload.key()), B2Exceptions.Effect.NONE, () -> {
             Map<Integer, B2Part> there = new HashMap<>();
             place.client().parts(upload.id()).forEach(part -> there.put(part.getPartNumber(), part));
             return there;
@@ -167,7 +168,7 @@ final class B2LargePuts {
         return StoredFile.proven(doing, upload.key(), file, source.length(), digests.evidence());
     }
 
-    /** An earlier try of a finish may have worked, whose answer was lost; then there is nothing left to finish. */
+    /** Checks whether a failed finish actually succeeded in an attempt whose response was lost. */
     private B2FileVersion finishedAfter(UploadId upload, CloudException why) throws CloudException {
         Optional<B2FileVersion> file;
         try {

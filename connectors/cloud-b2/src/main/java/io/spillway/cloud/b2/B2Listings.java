@@ -22,15 +22,17 @@ import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cloud.api.UploadJournal.UploadId;
 
 /**
- * Listings. B2 lists versions in the port's order, and files that are only begun among them; unfinished uploads it lists
- * in the order in which they were begun. A page of versions ends behind whole keys where it can, so that going on does not
- * depend on a version that has been removed since.
+ * Lists B2 file versions and uploads. B2 sorts versions by key, with unfinished files among them, but uploads by start
+ * time. A page ends at a key boundary where possible, so that the cursor does not depend on a deleted version.
  */
 final class B2Listings {
-    /** More is billed as another call. */
+    /** B2 bills a larger page as several calls. */
     private static final int MOST_VERSIONS_A_CALL = 1000;
     private static final int MOST_UPLOADS_A_CALL = 100;
-    /** The item at the cursor, which is passed over, one to see what comes after, and one to keep the SDK from asking on. */
+    /**
+     * Three extra items are requested: the one at the cursor, one to detect a next page, and one to stop the SDK from
+     * prefetching.
+     */
     private static final int BESIDE_THE_PAGE = 3;
     private static final Comparator<UploadListing.Open> BY_KEY = Comparator
             .comparing((UploadListing.Open open) -> open.upload().key()).thenComparing(open -> open.upload().id());
@@ -56,7 +58,7 @@ final class B2Listings {
         };
     }
 
-    /** The version at the cursor may have gone; a service that then refuses it is asked for all of the key's once more. */
+    /** If B2 rejects the cursor's version because it was deleted, lists that key again from its start. */
     private Listing afterItem(String prefix, int limit, ListCursor.AfterItem item) throws CloudException {
         String file = place.file(item.key());
         try {
@@ -111,7 +113,7 @@ final class B2Listings {
         });
     }
 
-    /** Of items that are one more than a page has, unless the listing ends with them. */
+    /** Builds a page. An item beyond the page size means that another page follows. */
     private static Listing page(List<Listing.Item> items, int most) {
         if (items.size() <= most) {
             return new Listing(items, Optional.empty());
@@ -133,7 +135,7 @@ final class B2Listings {
         return ((Generation.Version) ref.generation()).id();
     }
 
-    /** Goes through all of them, and keeps as many as the page has. */
+    /** Scans all unfinished uploads, and keeps one page of them in key order. */
     UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException {
         Listing.requireLimit(limit);
         String bucketId = place.id();

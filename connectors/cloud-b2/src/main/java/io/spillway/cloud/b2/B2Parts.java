@@ -33,9 +33,9 @@ final class B2Parts {
     }
 
     /**
-     * Once one part has failed no other is begun; those on their way end.
+     * After a failure no new part starts, but those in flight finish.
      *
-     * @param there what the service has, by the parts' numbers; taken where length and SHA-1 are right
+     * @param there the uploaded parts by number, which are reused if length and SHA-1 match
      */
     void send(UploadId upload, CloudSource source, PartDigests digests, Map<Integer, B2Part> there)
             throws CloudException, IOException {
@@ -81,7 +81,7 @@ final class B2Parts {
                                 B2StoreLargeFileRequest.builder(upload.id()).build(), storers, null, threads));
             } catch (CloudException e) {
                 if (B2Exceptions.isInterrupted(e)) {
-                    // The SDK would leave the parts on their way, which may take long.
+                    // The SDK would let parts in flight finish, which may take long.
                     threads.shutdownNow();
                     Thread.currentThread().interrupt();
                 }

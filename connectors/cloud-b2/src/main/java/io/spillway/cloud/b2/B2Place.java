@@ -18,7 +18,7 @@ import io.spillway.cloud.api.CloudKey;
 import io.spillway.line.Line;
 import org.jspecify.annotations.Nullable;
 
-/** The client, the bucket, and how the port's words are written in B2's. */
+/** Holds the SDK client and bucket of a B2 target, and maps keys to file names. */
 final class B2Place {
     private final B2StorageClient client;
     private final B2Target target;
@@ -56,7 +56,7 @@ final class B2Place {
         return target.prefix() + key;
     }
 
-    /** The port's key of a file; empty for one that somebody else made and the port cannot name. */
+    /** Returns a file's key; empty if its name is not a valid {@link CloudKey}. */
     Optional<CloudKey> key(String file) {
         try {
             return Optional.of(new CloudKey(file.substring(target.prefix().length())));
@@ -69,14 +69,14 @@ final class B2Place {
         return verb + " \"" + key + "\" in bucket " + bucket();
     }
 
-    /** Makes a call to the SDK, and puts its failure into the port's words. */
+    /** Calls the SDK, and translates a failure into a {@link CloudException}. */
     <T> T call(String doing, B2Exceptions.Effect effect, B2Exceptions.Call<T> call) throws CloudException {
         try {
             return call.make();
         } catch (B2Exception e) {
             throw translated(doing, effect, e);
         } catch (B2RuntimeException e) {
-            // The SDK's iterators cannot throw what they met.
+            // The SDK's iterators wrap checked exceptions.
             if (e.getCause() instanceof B2Exception met) {
                 throw translated(doing, effect, met);
             }
@@ -84,7 +84,7 @@ final class B2Place {
         }
     }
 
-    /** A bucket that is said to be gone is looked for anew at the next call. */
+    /** Translates a failure. A refusal clears the cached bucket ID, because the bucket may be gone. */
     CloudException translated(String doing, B2Exceptions.Effect effect, B2Exception e) {
         CloudException translated = B2Exceptions.translated(doing, effect, e);
         if (translated instanceof CloudException.Refused) {
@@ -93,7 +93,7 @@ final class B2Place {
         return translated;
     }
 
-    /** What the service says of the account and the key; asked once for each token. */
+    /** Returns the account authorization, which is fetched once per token. */
     B2AccountAuthorization authorization() throws CloudException {
         String doing = "authorizing for bucket " + bucket();
         try {
@@ -149,7 +149,7 @@ final class B2Place {
                 "it does not exist; make it, or correct the target");
     }
 
-    /** Tells "no such file", to which the service gives no reason, from "no such bucket". */
+    /** Throws if the bucket is missing, which B2's 404 for a file does not reveal. */
     void prove() throws CloudException {
         String bucketId = id();
         call("looking into bucket " + bucket(), B2Exceptions.Effect.NONE,

@@ -35,7 +35,7 @@ final class B2Puts {
     StoredObject put(CloudKey key, CloudSource source, PutCondition condition, UploadJournal journal)
             throws CloudException, IOException {
         if (!(condition instanceof PutCondition.Always)) {
-            throw new CloudException.Refused(place.doing("storing", key), "B2 decides no conditions");
+            throw new CloudException.Refused(place.doing("storing", key), "B2 does not support conditional writes");
         }
         if (source.length() > B2CloudStore.MAX_OBJECT_BYTES) {
             throw new CloudException.Refused(place.doing("storing", key),
@@ -67,7 +67,7 @@ final class B2Puts {
         }
     }
 
-    /** Until its body is asked for nothing of the file has been sent, whatever else has failed. */
+    /** The upload can have taken effect only if the SDK has opened its body. */
     private B2FileVersion send(String doing, B2UploadFileRequest upload, SentBytes sent) throws CloudException {
         try {
             return place.client().uploadSmallFile(upload);
@@ -76,7 +76,10 @@ final class B2Puts {
         }
     }
 
-    /** Reads the source once before it is sent: for its SHA-1, and so that wrong bytes are not taken for the service's. */
+    /**
+     * Computes the source's SHA-1 and verifies its CRC-32C first, so that local corruption is not blamed on the
+     * service.
+     */
     private static String requireDigest(CloudKey key, CloudSource source, SourceStretch stretch) throws IOException {
         RunningChecksum sha1 = RunningChecksum.of(Checksum.Algorithm.SHA1);
         RunningChecksum crc32c = RunningChecksum.of(Checksum.Algorithm.CRC32C);

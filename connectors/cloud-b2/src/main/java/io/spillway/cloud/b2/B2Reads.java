@@ -97,7 +97,7 @@ final class B2Reads {
         }
     }
 
-    /** Tells "no such file" from "no such bucket". An id that cannot be one names nothing. */
+    /** Distinguishes a missing file from a missing bucket. A malformed ID counts as a missing version. */
     private CloudException missing(String doing, CloudException e) throws CloudException {
         if (e instanceof CloudException.NotFound || B2Exceptions.isBadRequest(e)) {
             place.prove();
@@ -125,7 +125,7 @@ final class B2Reads {
         return StoredFile.of(key, file);
     }
 
-    /** The id alone would find a file of any name, one that is begun, and a hide marker. */
+    /** Checks name and type too, because an ID may identify another key's file, an unfinished file or a hide marker. */
     private StoredObject version(CloudKey key, String id) throws CloudException {
         String doing = place.doing("asking for", key);
         B2FileVersion file = place.call(doing, B2Exceptions.Effect.NONE, () -> place.client().getFileInfo(id));

@@ -14,7 +14,7 @@ import io.spillway.cloud.api.CloudRemover.Removal;
 import io.spillway.cloud.api.Generation;
 import org.jspecify.annotations.Nullable;
 
-/** Removals by file id. B2 takes one in a call, free of charge, so that some are made at once. */
+/** Deletes versions by file ID. B2 deletes one per request, free of charge, so requests run concurrently. */
 final class B2Removals {
     private static final int THREADS = 8;
 
@@ -28,7 +28,7 @@ final class B2Removals {
         if (refs.isEmpty()) {
             return List.of();
         }
-        // What is absent counts as removed only in a bucket that is there.
+        // A missing file counts as deleted only if the bucket exists.
         place.id();
         Batch batch = new Batch();
         if (refs.size() == 1) {
@@ -59,7 +59,7 @@ final class B2Removals {
         };
     }
 
-    /** What one key may not remove it may not remove a thousand times: each refusal costs a token. */
+    /** Fails the rest of a batch once the application key is denied, because each denial costs a new token. */
     private final class Batch {
         private final AtomicReference<CloudException.@Nullable AccessDenied> denied = new AtomicReference<>();
 

@@ -45,7 +45,7 @@ final class B2Retention {
         if (!(ref.generation() instanceof Generation.Version(String id))) {
             throw new CloudException.Refused(doing, "the bucket keeps versions; name one by its file id");
         }
-        // B2 refuses a date before the one that a file has.
+        // B2 refuses to shorten a file's retention.
         B2FileRetention now = place.call(doing, B2Exceptions.Effect.NONE,
                 () -> place.client().getFileInfo(id).getFileRetention());
         if (now != null && COMPLIANCE.equals(now.getMode()) && now.getRetainUntilTimestamp() != null

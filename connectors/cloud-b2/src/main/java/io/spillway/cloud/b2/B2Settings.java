@@ -6,20 +6,18 @@ import io.spillway.line.Lane;
 import io.spillway.line.Line;
 
 /**
- * How a bucket is used; may change while the target stays the same. How large objects are cut is the service's to say.
+ * Client settings, which do not affect the target's identity. B2 determines the part sizes.
  *
- * @param partsAtOnce how many parts of one large object are sent at a time at most, each over an upload URL of its own
- * @param limits what bounds every call
+ * @param partsAtOnce the maximum concurrent parts of one object, each with its own upload URL
  */
 public record B2Settings(int partsAtOnce, Limits limits) {
     /**
-     * What bounds every call.
+     * Timeouts and retry limits.
      *
-     * @param connect until a connection stands
-     * @param silence the longest wait for the next bytes of an answer
-     * @param attempts at most, the first counted
-     * @param longestWait between two attempts; a service that asks for more is left alone instead
-     * @param connections at most
+     * @param silence the longest wait for the next bytes of a response
+     * @param attempts the maximum, including the first
+     * @param longestWait the longest delay between attempts; if the service asks for more, the call fails
+     * @param connections the size of the connection pool
      */
     public record Limits(Duration connect, Duration silence, int attempts, Duration longestWait, int connections) {
         /** Four attempts: one may find an old upload URL, and the next one an old account token. */
@@ -36,7 +34,7 @@ public record B2Settings(int partsAtOnce, Limits limits) {
         }
     }
 
-    /** The line decides how many parts are sent at once. */
+    /** By default, the adaptive upload lane limits concurrent parts. */
     public static final B2Settings DEFAULT = new B2Settings(Lane.MAX_STREAMS, Limits.DEFAULT);
 
     public B2Settings {

@@ -14,7 +14,7 @@ import io.spillway.cloud.api.TargetIdentity;
  * @param prefix of our keys, empty or ending with a slash
  */
 public record B2Target(String bucket, Optional<URI> endpoint, String prefix) {
-    /** With a key of the port it stays under B2's 1024 bytes. */
+    /** Keeps prefix plus key within B2's limit of 1024 bytes. */
     private static final int MAX_PREFIX_BYTES = 200;
 
     public B2Target {

@@ -30,7 +30,7 @@ import io.spillway.cloud.b2.B2CloudStore.B2Credentials;
 public final class B2TargetProvider implements TargetProvider {
     private static final String KEY_ID = "applicationKeyId";
     private static final String KEY = "applicationKey";
-    /** Where the SDK asks without an endpoint: naming it makes no other place. */
+    /** The SDK's default endpoint. Giving it explicitly must not change the target's identity. */
     private static final String BACKBLAZE = "https://api.backblazeb2.com";
     /** The names that Backblaze, restic, Kopia and rclone give to the parts of a key. */
     private static final List<Spelling> SPELLINGS = List.of(new Spelling("applicationkeyid", "applicationkey"),
@@ -94,7 +94,7 @@ public final class B2TargetProvider implements TargetProvider {
             target(settings);
             return settings;
         } catch (IllegalArgumentException e) {
-            throw new InvalidTargetException("the target cannot be described so: " + e.getMessage(), e);
+            throw new InvalidTargetException("invalid target settings: " + e.getMessage(), e);
         }
     }
 

@@ -7,7 +7,7 @@ import com.backblaze.b2.client.structures.B2ListUnfinishedLargeFilesRequest;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.UploadJournal.UploadId;
 
-/** Uploads that are begun and not over. To calls that name another one B2 answers no more than that they are wrong. */
+/** Looks up unfinished uploads. B2 reports any other upload ID only as a bad request. */
 final class B2Uploads {
     private static final int PAGE = 100;
 
@@ -31,7 +31,7 @@ final class B2Uploads {
         });
     }
 
-    /** Whether a call failed because the upload that it names is over. */
+    /** Whether a call failed because its upload was finished or cancelled. */
     boolean isOver(UploadId upload, CloudException failure) throws CloudException {
         return B2Exceptions.isBadRequest(failure) && find(upload).isEmpty();
     }

@@ -36,8 +36,8 @@ import org.apache.http.params.HttpParams;
 import org.apache.http.protocol.HttpContext;
 
 /**
- * The HTTP client below the SDK. Of the SDK's own one some calls would be tried again beside the SDK's policy, downloads
- * would keep other time limits than they are given, and an upload to a service that stops reading would never end.
+ * Replaces the SDK's HTTP client, which retries outside the retry policy, ignores the configured timeouts on downloads,
+ * and never ends a stalled upload.
  */
 final class BoundedHttp implements HttpClientFactory {
     /** B2 closes a connection that is idle for four seconds, and an upload that meets this has an unknown outcome. */
@@ -86,7 +86,7 @@ final class BoundedHttp implements HttpClientFactory {
         return builder;
     }
 
-    /** One for all calls; the SDK asks for it at each. */
+    /** Returns the shared client. The SDK calls this for every request. */
     @Override
     public CloseableHttpClient create() {
         return bounds;
@@ -112,7 +112,7 @@ final class BoundedHttp implements HttpClientFactory {
             this.scheme = scheme;
             this.client = client;
             this.silence = limits.silence();
-            // Names may have slashes side by side to a proxy, and bodies are wanted as they were stored.
+            // Paths must not be normalised, since they may contain double slashes, and bodies must arrive as stored.
             this.limits = RequestConfig.custom().setConnectTimeout(millis(limits.connect()))
                     .setConnectionRequestTimeout(millis(limits.silence())).setSocketTimeout(millis(limits.silence()))
                     .setNormalizeUri(false).setContentCompressionEnabled(false).build();

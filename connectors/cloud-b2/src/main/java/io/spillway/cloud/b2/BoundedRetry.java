@@ -14,10 +14,9 @@ import io.spillway.line.Lane;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When the SDK tries one call again: a bounded number of times, with bounded waits. A call whose repetition would leave a
- * second file is not repeated once it may have been carried out: B2 has no conditional put, and every copy is paid for.
- * Backblaze's own advice is to repeat it (integration checklist); docs/internals/adr/0011-backblaze-b2.md says why we
- * do not.
+ * The SDK's retry policy, with limited attempts and delays. A call that creates a file is not retried if it may have
+ * succeeded, because B2 has no conditional put and bills each duplicate. Backblaze's integration checklist advises
+ * retrying; docs/internals/adr/0011-backblaze-b2.md says why we do not.
  */
 final class BoundedRetry implements B2RetryPolicy {
     /** The calls, by the SDK's names, that each make a file of their own. */
@@ -50,8 +49,8 @@ final class BoundedRetry implements B2RetryPolicy {
     }
 
     /**
-     * Of a token that is no longer good: the SDK gets a new one, for a call of the dearest class. What a key may not do it
-     * may not do again; an answer to HEAD does not say which of both it is, so that one new token has to do.
+     * Decides whether to retry with a new token, which is a call of B2's most expensive class. A missing permission is
+     * not retried. A HEAD response does not distinguish that from an expired token, so it gets one retry.
      */
     @Override
     public boolean gotRetryableImmediately(String operation, int attemptsSoFar, long tookMillis, B2Exception e) {
@@ -66,7 +65,7 @@ final class BoundedRetry implements B2RetryPolicy {
         return attemptsSoFar < attempts;
     }
 
-    /** The SDK does not hand on how long the service wants to be left alone, where it says so in an answer to HEAD. */
+    /** The SDK drops Retry-After from HEAD responses, so a throttled HEAD is not retried. */
     private static boolean isBusy(String operation, B2Exception e) {
         return operation.equals(HEAD)
                 && (e instanceof B2TooManyRequestsException || e instanceof B2ServiceUnavailableException);

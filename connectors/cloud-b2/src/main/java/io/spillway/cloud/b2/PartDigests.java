@@ -16,13 +16,12 @@ import io.spillway.cloud.api.RunningChecksum;
 import io.spillway.cloud.api.SourceStretch;
 
 /**
- * The SHA-1 of every part of a large object, made before the first one is sent. B2 compares each with what arrives, and
- * all of them again when the file is finished, but tells none of them afterwards. So their digest goes with the file from
- * its beginning, as file info, which cannot be changed: a later question for the file answers it.
+ * The SHA-1 of every part of a large file, computed before the upload. B2 verifies them on arrival and at the finish
+ * but never returns them, so their combined digest is stored in the immutable file info.
  *
- * @param partBytes of every part but the last
- * @param parts one SHA-1 for each part in order, hex
- * @param whole SHA-1 of all the bytes, hex; other programs look for it under B2's own name
+ * @param partBytes the size of every part but the last
+ * @param parts the parts' SHA-1s in order, as hex
+ * @param whole the whole file's SHA-1 as hex, stored under B2's standard name for other programs
  */
 record PartDigests(long partBytes, List<String> parts, String whole) {
     /** Name of our file info: bytes of a part, a hyphen, SHA-1 of the parts' SHA-1s. */
@@ -64,12 +63,12 @@ record PartDigests(long partBytes, List<String> parts, String whole) {
         return new Checksum(Checksum.Algorithm.SHA1, new Checksum.Coverage.Parts(partBytes), hex);
     }
 
-    /** What the file is begun with. */
+    /** Returns the file info with which the upload is started. */
     Map<String, String> info() {
         return Map.of(B2Headers.LARGE_FILE_SHA1_INFO_NAME, whole, INFO, partBytes + "-" + evidence().hex());
     }
 
-    /** The evidence in the info of a file; empty if it is not one of ours. */
+    /** Parses the composite checksum from file info; empty if Spillway did not write the file. */
     static Optional<Checksum> declared(Map<String, String> info) {
         String text = info.getOrDefault(INFO, "");
         if (!text.matches(FORM)) {

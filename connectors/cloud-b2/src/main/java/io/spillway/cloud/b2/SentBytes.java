@@ -9,7 +9,7 @@ import com.backblaze.b2.client.contentSources.B2ContentSource;
 import io.spillway.cloud.api.SourceStretch;
 import org.jspecify.annotations.Nullable;
 
-/** A stretch of a source as the body of an upload. Its SHA-1 goes ahead, so that B2 takes no other bytes. */
+/** A range of a source as an upload body. Its SHA-1 is sent first, so that B2 rejects corrupt data. */
 final class SentBytes implements B2ContentSource {
     private final SourceStretch stretch;
     private final String sha1;
@@ -20,7 +20,7 @@ final class SentBytes implements B2ContentSource {
         this.sha1 = sha1;
     }
 
-    /** Whether the SDK has come so far as to send something. */
+    /** Whether the SDK has started to send the body. */
     boolean opened() {
         return opened.get();
     }

@@ -17,8 +17,8 @@ import io.spillway.line.Lane;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One part to be sent, unless another one has failed before: the SDK itself would go on with all that are left. It may tell
- * the failure of any of them, so that those which are not sent fail as the first one did.
+ * Uploads one part unless another has failed, since the SDK itself would continue. Skipped parts rethrow the first
+ * failure, because the SDK may report that of any part.
  */
 record SentPart(int number, SentBytes bytes, Lane lane,
         AtomicReference<@Nullable B2Exception> failure) implements B2PartStorer {

@@ -18,17 +18,17 @@ import io.spillway.cloud.api.StoredObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the service says of a file, in the port's words. The file id is version and entity tag at once: it names exactly one
- * write, and B2 has no other tag.
+ * Converts between B2 file metadata and {@link StoredObject}. The file ID serves as both version and ETag, because B2
+ * has no other tag.
  */
 final class StoredFile {
     private static final String SHA1 = "[0-9a-f]{40}";
-    /** Of names that mean something to B2. */
+    /** B2 reserves file info names with this prefix. */
     private static final String RESERVED = "b2-";
     private static final int MOST_INFO = 10;
     /**
-     * Of a file's name, type and info. B2 takes 7,000 bytes of all headers, and only 2,048 where a bucket has locks or encrypts,
-     * which a key need not be allowed to ask.
+     * The budget for a file's name, type and info. B2 allows 7,000 bytes of headers, but only 2,048 in buckets with
+     * locks or encryption, and a key may be unable to check for those.
      */
     private static final int MOST_HEADER_BYTES = 1750;
     /** "X-Bz-Info-", and what separates headers. */
@@ -58,10 +58,10 @@ final class StoredFile {
     }
 
     /**
-     * What a file is to have besides its bytes and its type: B2 takes ten pairs, and the other headers are among them.
+     * Builds the file info. B2 allows ten entries, which include all headers but the content type.
      *
-     * @param file its name
-     * @param own pairs that it has to have
+     * @param file the file name
+     * @param own the mandatory entries
      */
     static Map<String, String> info(String file, CloudLabel label, Map<String, String> own) {
         int used = headerBytes("", file)
@@ -90,7 +90,7 @@ final class StoredFile {
         return label.within(TYPE_ALONE).headers().getOrDefault(CloudLabel.CONTENT_TYPE, "application/octet-stream");
     }
 
-    /** The same, if it is what was sent. */
+    /** Converts the file's metadata, and throws unless its length and checksum match the upload. */
     static StoredObject proven(String doing, CloudKey key, B2FileVersion file, long length, Checksum sent)
             throws CloudException {
         StoredObject stored = of(key, file);
@@ -102,7 +102,7 @@ final class StoredFile {
         return stored;
     }
 
-    /** Of a file that was sent whole its SHA-1, of one that was sent in parts those of the parts, if we sent it. */
+    /** Returns a small file's SHA-1, or the composite checksum of a large file that Spillway uploaded. */
     private static Optional<Checksum> evidence(B2FileVersion file) {
         return whole(file.getContentSha1())
                 .or(() -> file.getFileInfo() == null ? Optional.empty() : PartDigests.declared(file.getFileInfo()));

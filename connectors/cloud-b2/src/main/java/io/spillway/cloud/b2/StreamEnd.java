@@ -2,7 +2,7 @@ package io.spillway.cloud.b2;
 
 import java.io.IOException;
 
-/** Ends a transfer from our side, where the SDK would otherwise begin it again: it is no fault of the network. */
+/** Aborts a transfer for a local reason, so that the SDK does not retry it as a network error. */
 final class StreamEnd extends IOException {
     StreamEnd(String message) {
         super(message);
@@ -12,7 +12,6 @@ final class StreamEnd extends IOException {
         super(cause.getMessage(), cause);
     }
 
-    /** Whether a failure comes from here. */
     static boolean causes(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof StreamEnd) {

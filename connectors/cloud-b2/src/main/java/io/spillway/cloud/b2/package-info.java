@@ -1,7 +1,10 @@
 /**
- * Backblaze B2 as a cloud target, by Backblaze's SDK and the service's native API. This is the one place where a call to
- * B2 is tried again (by the SDK, bounded by {@link io.spillway.cloud.b2.BoundedRetry}) and the only one that knows B2's
- * errors. Objects are named by their file ids, hide markers are never made, and no type of the SDK leaves the package.
+ * Backblaze B2 as a target, through its SDK and native API. {@code B2TargetProvider} validates its options,
+ * {@code B2CloudStore} implements the store, and {@code BoundedRetry} limits the SDK's retries, which are the only
+ * ones.
+ *
+ * <p>Objects are identified by file ID, hide markers are never created, and no type or error of the SDK leaves the
+ * package.
  */
 @NullMarked
 package io.spillway.cloud.b2;

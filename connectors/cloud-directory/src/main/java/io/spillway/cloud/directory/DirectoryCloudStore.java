@@ -36,12 +36,11 @@ import io.spillway.cloud.api.UploadJournal;
 import io.spillway.cloud.api.UploadJournal.UploadId;
 
 /**
- * A folder as a target. It keeps no versions: a put under a taken key replaces, and each write is named by its entity
- * tag. Its evidence is the CRC-32C of the bytes; {@code stat} reads them again. There is no retry: a file system does not get better by
- * asking twice.
+ * A folder as an unversioned target. A put overwrites, and each write has its own ETag. {@code stat} rereads the file
+ * to verify its CRC-32C. Nothing is retried, because file system errors are rarely transient.
  */
 public final class DirectoryCloudStore implements CloudStore {
-    /** Copying less again costs no more than looking for what is there. */
+    /** Below this size, rewriting a file costs no more than resuming it. */
     private static final long RESUMABLE_FROM = 16L << 20;
 
     private final DirectoryTarget target;
@@ -49,16 +48,12 @@ public final class DirectoryCloudStore implements CloudStore {
     private final TargetFolder folder;
     private final StagedUploads uploads;
 
-    /** Opens without a look: each call proves that the folder is there and is the one. */
+    /** Opens the store without I/O. Each call verifies the folder's identity. */
     public DirectoryCloudStore(DirectoryTarget target) {
         this(target, RESUMABLE_FROM);
     }
 
-    /**
-     * The same for a folder on which copying again costs more, or less, than usual.
-     *
-     * @param resumableFrom bytes, at least 2, from which a put that was cut short can be gone on with
-     */
+    /** @param resumableFrom the size in bytes, at least 2, from which an interrupted put can be resumed */
     public DirectoryCloudStore(DirectoryTarget target, long resumableFrom) {
         this(target, resumableFrom, new FolderLock.OfFiles(target.id()));
     }
@@ -76,8 +71,8 @@ public final class DirectoryCloudStore implements CloudStore {
     }
 
     /**
-     * Makes the folder a target unless it is one already, making the folder itself if need be, and answers its id. For
-     * the moment when an operator adds a target, and no other.
+     * Creates the folder and its identity file if necessary, and returns its ID. Call it only when an operator adds a
+     * target.
      */
     public static String mark(Path root) throws IOException {
         return TargetFolder.mark(root);

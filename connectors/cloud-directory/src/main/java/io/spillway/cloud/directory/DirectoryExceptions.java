@@ -8,14 +8,14 @@ import java.util.Locale;
 
 import io.spillway.cloud.api.CloudException;
 
-/** What a file system's errors mean to a caller of the port; classified here and nowhere else. */
+/** Translates file system errors into {@link CloudException}. No other class classifies them. */
 final class DirectoryExceptions {
-    /** A mount or a disk takes a person to mend. */
+    /** The delay is long, because a failed mount or disk needs an operator. */
     static final Duration RETRY_AFTER = Duration.ofMinutes(1);
 
     private DirectoryExceptions() {}
 
-    /** Of a step before anything had changed, unless the error itself says that something had. */
+    /** Translates an error, assuming that nothing changed unless it is an {@link AfterChangeException}. */
     static CloudException of(String doing, IOException e) {
         if (e instanceof AfterChangeException) {
             return new CloudException.OutcomeUnknown(doing + ": " + e.getMessage()
@@ -39,10 +39,10 @@ final class DirectoryExceptions {
         return new CloudException.Unavailable(doing + ": " + e, RETRY_AFTER, e);
     }
 
-    /** The same of a step that gives a name: an error that says nothing of its cause may come after the name. */
+    /** Marks an unexplained rename or link error as one that may have taken effect. */
     static IOException naming(IOException e) {
         boolean unclear = of("", e) instanceof CloudException.Unavailable && !full(reason(e));
-        return unclear ? new AfterChangeException("the file system failed while it gave the name", e) : e;
+        return unclear ? new AfterChangeException("the file system failed during a rename or link", e) : e;
     }
 
     private static boolean full(String reason) {
@@ -61,7 +61,6 @@ final class DirectoryExceptions {
         }
     }
 
-    /** The file system cannot link. */
     static final class UnlinkableException extends IOException {
         UnlinkableException(Throwable cause) {
             super(cause);

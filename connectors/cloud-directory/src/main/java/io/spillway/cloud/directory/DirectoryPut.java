@@ -19,9 +19,8 @@ import io.spillway.cloud.api.UploadJournal;
 import io.spillway.cloud.api.UploadJournal.UploadId;
 
 /**
- * One put: stage and sync the bytes, give them their name, sync the folder. The name comes by a hard link where the key must
- * be free, which the file system itself decides between processes, and by a rename otherwise, compared under the folder's
- * lock.
+ * Stages and syncs an object's file, publishes it, and syncs the folder. A put-if-absent publishes by hard link, which
+ * is atomic across processes. Other puts check their condition and rename under the folder's lock.
  */
 final class DirectoryPut {
     private final TargetFolder folder;
@@ -65,7 +64,7 @@ final class DirectoryPut {
             journal.clear();
             return stored;
         } catch (CorruptSourceException | CloudException.PreconditionFailed e) {
-            // Going on with these bytes cannot succeed.
+            // Resuming this upload could never succeed.
             end(upload);
             journal.clear();
             throw e;
@@ -106,7 +105,7 @@ final class DirectoryPut {
         }
     }
 
-    /** A process that ended behind the link has left the object's own file here too, which must not be written to. */
+    /** After a crash that follows the link, the staged file is the live object and must not be written. */
     private static boolean isNamed(UploadId upload, Path to) throws CloudException {
         try {
             return ObjectFile.etag(to).equals(Optional.of(upload.id()));
@@ -115,16 +114,16 @@ final class DirectoryPut {
         }
     }
 
-    /** Of a put that failed: what is left of it is listed as an upload, which its caller gives up or goes on with. */
+    /** Discards an upload. Any remains are still listed, for the caller to cancel or resume. */
     private void end(UploadId upload) {
         try {
             uploads.end(upload);
         } catch (IOException _) {
-            // As if the process had ended here.
+            // The leftovers are handled like those of a crash.
         }
     }
 
-    /** Of a put that succeeded, whose caller would ask for no upload any more. */
+    /** Removes a successful put's staging files. A failure is reported, because the caller would not look for them. */
     private void endOf(StoredObject stored, UploadId upload) throws CloudException {
         try {
             uploads.end(upload);

@@ -70,11 +70,11 @@ public final class DirectoryTargetProvider implements TargetProvider {
         return settings(request, DirectoryCloudStore::mark);
     }
 
-    /** Only reads. An empty mount point must not be made a target in the place of the one that is not mounted. */
+    /** Writes nothing, so that an empty mount point never becomes a target in place of the unmounted one. */
     @Override
     public Map<String, String> settingsOfExisting(TargetOptions request) throws InvalidTargetException {
         return settings(request, path -> DirectoryCloudStore.idOf(path).orElseThrow(() -> new IOException(
-                "it is no target of a Spillway node; mount the right folder, or correct --path")));
+                "it is not a target of a Spillway node; mount the right folder, or correct --path")));
     }
 
     /** Finds or makes the id that a folder has as a target. */
@@ -156,7 +156,7 @@ public final class DirectoryTargetProvider implements TargetProvider {
             throw new InvalidTargetException("--path " + given + " cannot be resolved: "
                     + (e instanceof FileSystemException ? e : e.getMessage()) + "; use another path", e).forOption("path");
         } catch (InvalidPathException e) {
-            throw new InvalidTargetException("--path " + given + " is no path: " + e.getReason(), e).forOption("path");
+            throw new InvalidTargetException("--path " + given + " is not a valid path: " + e.getReason(), e).forOption("path");
         }
     }
 
@@ -177,7 +177,7 @@ public final class DirectoryTargetProvider implements TargetProvider {
         }
     }
 
-    /** Where a path leads behind all links, also those of folders above one that is still to be made. */
+    /** Resolves all symbolic links, even if the path does not exist yet. */
     private static Path real(Path path) throws IOException {
         try {
             return path.toRealPath();
@@ -197,7 +197,7 @@ public final class DirectoryTargetProvider implements TargetProvider {
         return new WatchedFolderStore(new DirectoryCloudStore(target), TargetFolder.watch(target.root()));
     }
 
-    /** Disks of one's own are as well guarded as the volumes. */
+    /** Local folders are as well protected as the volumes, so they are unencrypted by default. */
     @Override
     public boolean encryptsByDefault() {
         return false;

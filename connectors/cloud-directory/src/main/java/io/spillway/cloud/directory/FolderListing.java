@@ -15,8 +15,8 @@ import java.util.PriorityQueue;
 import io.spillway.cloud.api.Listing.ListCursor;
 
 /**
- * Finds one page of keys. Names do not sort as keys do, so this keeps the smallest keys seen and passes by every
- * folder whose keys are all outside the page; folders are taken in about the right order, so that few are opened.
+ * Collects one page of keys. File names do not sort like keys, so it keeps the smallest keys seen and skips folders
+ * outside the page. Folders are visited in roughly key order, so few are opened.
  */
 final class FolderListing {
     /** A key's bytes, as {@link KeyPath} holds them, and its file. */
@@ -36,7 +36,7 @@ final class FolderListing {
         this.page = new PriorityQueue<>(Comparator.comparing(Found::key).reversed());
     }
 
-    /** The bytes behind which a listing goes on; an object is the only one under its key here. */
+    /** Returns the key bytes after which a listing resumes. Each key has only one object. */
     static String behind(String targetPrefix, ListCursor cursor) {
         return switch (cursor) {
             case ListCursor.Start _ -> "";
@@ -64,7 +64,7 @@ final class FolderListing {
                 }
             }
         } catch (NoSuchFileException _) {
-            return; // A removal took the folder, which had become empty.
+            return; // A concurrent delete removed the empty folder.
         }
         folders.sort(Comparator.comparing(Folder::begin));
         for (Folder inner : folders) {

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Keeps changes of names in a target's folder apart, between threads and between processes. */
+/** Serialises renames, links and deletes in a target folder, across threads and processes. */
 @FunctionalInterface
 interface FolderLock {
     /** Waits until nobody else holds the lock of this file, which is made if it is not there. */
@@ -21,14 +21,14 @@ interface FolderLock {
         void close() throws IOException;
     }
 
-    /** By the file system's lock, which does not exclude threads of one process; so one of this process comes first. */
+    /** Takes an in-process lock and then a file lock, because file locks do not exclude threads of one process. */
     final class OfFiles implements FolderLock {
-        /** By the targets' ids, as many as were opened since the start. Two that shared one would hang together. */
+        /** One lock per target ID opened since startup. Targets that shared a lock would hang together. */
         private static final Map<String, ReentrantLock> IN_PROCESS = new ConcurrentHashMap<>();
 
         private final ReentrantLock mine;
 
-        /** By the target's id, since one folder may be reached on several paths. */
+        /** Locks by target ID, because one folder may have several paths. */
         OfFiles(String id) {
             this.mine = IN_PROCESS.computeIfAbsent(id, _ -> new ReentrantLock());
         }

@@ -21,7 +21,7 @@ final class KeyPath {
     static final String FILE_END = ".object";
     private static final String CUT = "%";
     private static final String FOLDER_LIKE_FILE = "%2Eobject";
-    /** 3 x 64 characters at worst, and the end. */
+    /** Escaping triples a piece's length at worst, which still leaves space for the suffix. */
     private static final int PIECE_BYTES = 64;
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
@@ -78,8 +78,8 @@ final class KeyPath {
     }
 
     /**
-     * The bytes of a key that a file under a folder of {@code before} ends; empty if no key has this name. Bytes are
-     * held as strings of one character each, which sort as the bytes do.
+     * Decodes a file name and appends it to its folder's key prefix; empty if it encodes no key. The result has one
+     * character per byte, so it sorts like the bytes.
      */
     static Optional<String> file(String before, String name) {
         if (!name.endsWith(FILE_END)) {
@@ -116,7 +116,7 @@ final class KeyPath {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 
-    /** The bytes as a key; empty for a name that somebody else made up. */
+    /** Decodes key bytes; empty if they are not a valid key. */
     static Optional<CloudKey> key(String bytes) {
         try {
             String text = StandardCharsets.UTF_8.newDecoder()

@@ -18,7 +18,7 @@ import io.spillway.cloud.api.Generation;
 import io.spillway.cloud.api.RunningChecksum;
 import io.spillway.cloud.api.StoredObject;
 
-/** An object's file, opened: it stays on the same bytes when another takes its name. */
+/** An open object file, which keeps its content even if the key is overwritten. */
 record ObjectFile(CloudKey key, FileChannel channel, Trailer trailer, Instant modified) implements AutoCloseable {
     /** The entity tag of a file whose trailer is damaged, so that it can be listed and removed. */
     static final String DAMAGED = "damaged";
@@ -60,7 +60,7 @@ record ObjectFile(CloudKey key, FileChannel channel, Trailer trailer, Instant mo
         }
     }
 
-    /** The entity tag of what stands at a path; empty if nothing does. */
+    /** Returns the file's entity tag, or empty if the file does not exist. */
     static Optional<String> etag(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
             return Optional.of(Trailer.read(channel).map(Trailer::writeId).orElse(DAMAGED));
@@ -69,7 +69,7 @@ record ObjectFile(CloudKey key, FileChannel channel, Trailer trailer, Instant mo
         }
     }
 
-    /** Reads all bytes again and answers what they prove. */
+    /** Rereads the file, verifies its checksum, and describes the object. */
     StoredObject proven() throws CloudException {
         RunningChecksum digest = RunningChecksum.of(trailer.checksum().algorithm());
         byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, Math.max(1, trailer.length()))];
@@ -84,7 +84,7 @@ record ObjectFile(CloudKey key, FileChannel channel, Trailer trailer, Instant mo
         return written();
     }
 
-    /** What stands there if the bytes are those of the trailer, as they are when both have just been written. */
+    /** Describes the object from its trailer, without verification. */
     StoredObject written() {
         return new StoredObject(key, Optional.empty(), trailer.writeId(), trailer.length(),
                 Optional.of(trailer.checksum()), modified);
@@ -108,7 +108,7 @@ record ObjectFile(CloudKey key, FileChannel channel, Trailer trailer, Instant mo
         try {
             channel.close();
         } catch (IOException _) {
-            // It was only read: nothing depends on how it closes.
+            // A failed close is harmless for a file that was only read.
         }
     }
 }

@@ -20,14 +20,14 @@ import io.spillway.cloud.api.CloudReader.UploadListing;
 import io.spillway.cloud.api.UploadJournal.UploadId;
 
 /**
- * Objects on their way in: for each a file of bytes and beside it a file with the key, so that one which nobody goes
- * on with can be found and cancelled. An upload's id becomes the id of the write.
+ * The uploads in progress in a folder target. Each has a data file and a key file, so that abandoned ones can be listed
+ * and cancelled. An upload's ID becomes the object's ETag.
  */
 final class StagedUploads {
     private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
     private static final String KEY_END = ".key";
     private static final String BYTES_END = ".bytes";
-    /** A key that is being written: a crash leaves no half of one under its name. */
+    /** Key files are written under this suffix and then renamed, so that a crash leaves no partial one. */
     private static final String UNFINISHED_END = ".new";
     private static final Duration UNFINISHED_AT_MOST = Duration.ofHours(1);
 
@@ -73,20 +73,20 @@ final class StagedUploads {
         }
     }
 
-    /** Also of one without bytes: a crash came before they were there, or when they had their name already. */
+    /** Also cancels an upload without a data file, as after a crash before its creation or after its rename. */
     void cancel(UploadId upload) throws IOException {
         if (isBegun(upload)) {
             end(upload);
         }
     }
 
-    /** The bytes go first: a key without bytes is still found by the sweep. */
+    /** Deletes the data file first, because the sweep finds uploads by their key files. */
     void end(UploadId upload) throws IOException {
         Files.deleteIfExists(bytes(upload));
         Files.deleteIfExists(folder.uploads().resolve(upload.id() + KEY_END));
     }
 
-    /** All of them in the order of their keys: there are as many as puts in flight, and what crashes left. */
+    /** Lists all uploads in key order. Only running puts and crashes leave any. */
     List<UploadListing.Open> open() throws IOException {
         removeUnfinished();
         List<UploadListing.Open> found = new ArrayList<>();
@@ -107,7 +107,7 @@ final class StagedUploads {
         return found;
     }
 
-    /** Those that nobody can be writing any more. */
+    /** Deletes temporary key files that are too old to be in use. */
     private void removeUnfinished() throws IOException {
         Instant before = Instant.now().minus(UNFINISHED_AT_MOST);
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder.uploads(), "*" + UNFINISHED_END)) {
@@ -123,7 +123,7 @@ final class StagedUploads {
         try {
             return Files.getLastModifiedTime(entry).toInstant();
         } catch (NoSuchFileException _) {
-            return Instant.EPOCH; // It ended while we looked; cancelling it succeeds.
+            return Instant.EPOCH; // The upload ended during the listing, and cancelling it will succeed.
         }
     }
 }

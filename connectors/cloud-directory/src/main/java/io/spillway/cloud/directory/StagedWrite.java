@@ -16,12 +16,12 @@ import io.spillway.cloud.api.RunningChecksum;
 import io.spillway.cloud.api.UploadJournal.UploadId;
 
 /**
- * Brings a source's bytes into its staged file, synced, with the trailer behind them. What an earlier attempt left
- * there is compared with the source rather than trusted, since it was never synced; the first difference cuts it off.
+ * Writes a source and its trailer to a staging file, and syncs it. An earlier attempt's data may be unsynced, so it is
+ * compared with the source and rewritten from the first difference.
  */
 final class StagedWrite {
     private static final int BUFFER_BYTES = 256 * 1024;
-    /** Written to the disk at a time: others who sync something on the same disk wait for this much at most. */
+    /** Syncing at this interval bounds how long other syncs on the same disk must wait. */
     private static final long SYNCED_BYTES = 4 << 20;
 
     private final UploadId upload;
@@ -39,9 +39,10 @@ final class StagedWrite {
     }
 
     /**
-     * Writes and syncs.
+     * Writes and syncs the file.
      *
-     * @throws IOException if the source fails; what the folder does is told by the other
+     * @throws IOException if the source fails
+     * @throws CloudException if the folder fails
      */
     static void run(UploadId upload, CloudSource source, Path to) throws IOException, CloudException {
         FileChannel file = openForWriting(upload, to);
@@ -72,7 +73,7 @@ final class StagedWrite {
         try {
             file.close();
         } catch (IOException _) {
-            // Either all is synced already, or an error before this one is told.
+            // Either the file is already synced, or an earlier error is being thrown.
         }
     }
 

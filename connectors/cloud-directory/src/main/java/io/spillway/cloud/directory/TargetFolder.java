@@ -47,7 +47,7 @@ final class TargetFolder {
             sync(draft);
             Files.createLink(identity, draft);
         } catch (FileAlreadyExistsException _) {
-            // It is a target already, perhaps since a moment ago: its id stands.
+            // The folder is already a target, perhaps through a concurrent call, and keeps its ID.
         } finally {
             Files.deleteIfExists(draft);
         }
@@ -73,7 +73,7 @@ final class TargetFolder {
         return Optional.of(Files.readString(identity).strip()).filter(id -> !id.isEmpty());
     }
 
-    /** Makes sure that the folder is there and is the one: an empty mount point must not pass for an empty target. */
+    /** Checks the folder's identity file, so that an empty mount point is not mistaken for an empty target. */
     void prove() throws CloudException {
         Optional<String> found;
         try {
@@ -100,7 +100,7 @@ final class TargetFolder {
         return own.resolve("uploads");
     }
 
-    /** A change of names, kept apart from those of other threads and processes. */
+    /** A rename, link or delete that runs under the folder's lock. */
     interface Change<T> {
         T make() throws IOException, CloudException;
     }
@@ -177,12 +177,12 @@ final class TargetFolder {
         }
     }
 
-    /** Syncs a file or the names in a folder. A failure is final: the next sync would lie. */
+    /** Syncs a file or folder. A failure must not be retried, because a second fsync may falsely succeed. */
     static void sync(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);
         }
-        // An XFS that has shut itself down still says of a folder that it is synced, but opens nothing any more.
+        // After a shutdown, XFS still reports successful folder syncs, but fails every open.
         FileChannel.open(path, StandardOpenOption.READ).close();
     }
 }

@@ -26,14 +26,14 @@ record Trailer(long length, String writeId, Checksum checksum) {
         return bytes.putInt(crc(bytes)).flip();
     }
 
-    /** Of the bytes before the position. */
+    /** Returns the CRC-32C of the bytes before the buffer's position. */
     private static int crc(ByteBuffer trailer) {
         CRC32C crc = new CRC32C();
         crc.update(trailer.duplicate().flip());
         return (int) crc.getValue();
     }
 
-    /** The trailer of a whole file; empty if the file was cut or is none of ours. */
+    /** Reads the trailer; empty if the file is truncated or not an object file. */
     static Optional<Trailer> read(FileChannel file) throws IOException {
         Optional<Trailer> trailer = read(file, BYTES, Checksum.Algorithm.CRC32C);
         return trailer.isPresent() ? trailer : read(file, FIRST_FORMAT_BYTES, Checksum.Algorithm.SHA256);

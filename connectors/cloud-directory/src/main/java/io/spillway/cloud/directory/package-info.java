@@ -1,7 +1,9 @@
 /**
- * A folder as a cloud target: the embedded default, also for a network mount or the front of a tape library. An
- * object is one file (docs/internals/formats/directory-target.md), put under its name whole and synced. Nothing here
- * knows what the objects are for, and nothing outside the folder is ever touched.
+ * A folder as a target: a local disk, a network mount or the front of a tape library. {@code DirectoryCloudStore}
+ * implements the store, {@code DirectoryPut} publishes each object atomically as one synced file, and
+ * {@code TargetFolder} guards the folder's identity and lock.
+ *
+ * <p>The format is in docs/internals/formats/directory-target.md. Nothing outside the folder is touched.
  */
 @NullMarked
 package io.spillway.cloud.directory;

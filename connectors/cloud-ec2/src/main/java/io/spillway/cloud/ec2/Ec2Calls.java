@@ -53,7 +53,7 @@ final class Ec2Calls {
                 : "";
     }
 
-    /** Makes a call and puts its failure into the port's words; the SDK has tried again already. */
+    /** Calls AWS and translates a failure. The SDK has already retried it. */
     static <T> T call(String doing, Supplier<T> call) throws CloudException {
         try {
             return call.get();

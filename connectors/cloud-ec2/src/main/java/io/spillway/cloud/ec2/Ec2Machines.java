@@ -49,7 +49,7 @@ final class Ec2Machines implements RentedMachines {
     private static final String OWNER = "spillway:owner";
     /** What marks our own rule in a security group; an operator may add others. */
     private static final String FIRST_SITE = "the first site";
-    /** Tells who asks from where. */
+    /** This service returns the caller's public IP address. */
     private static final URI OWN_ADDRESS = URI.create("https://checkip.amazonaws.com/");
     private static final Duration ANSWER = Duration.ofSeconds(10);
 
@@ -161,7 +161,7 @@ final class Ec2Machines implements RentedMachines {
                 .maxCount(1).imageId(image.imageId()).instanceType(size.type()).securityGroupIds(group.groupId())
                 .userData(Base64.getEncoder().encodeToString(data.getBytes(UTF_8)))
                 .creditSpecification(credits(size.type()))
-                // Only the machine's own root reads its user data, and no page that it is tricked to fetch.
+                // IMDSv2 with a hop limit of 1 protects the user data from server-side request forgery.
                 .metadataOptions(metadata -> metadata.httpTokens("required").httpPutResponseHopLimit(1))
                 .blockDeviceMappings(BlockDeviceMapping.builder().deviceName(image.rootDeviceName())
                         .ebs(volume -> volume.volumeSize(size.gigabytes()).volumeType(VolumeType.GP3).encrypted(true)
@@ -221,7 +221,7 @@ final class Ec2Machines implements RentedMachines {
                         .groupId()).build()));
     }
 
-    /** The account's number stands in any security group, and each network has one. */
+    /** Reads the account ID from a security group, of which every VPC has at least one. */
     private String account() throws CloudException {
         return call("asking for the account",
                 () -> ec2.describeSecurityGroups().securityGroups().getFirst().ownerId());
@@ -285,7 +285,9 @@ final class Ec2Machines implements RentedMachines {
         clean();
     }
 
-    /** A group can be removed when no machine is in it. One that is ending may come from a call that broke. */
+    /**
+     * A security group can be deleted only when it has no instances. An interrupted call may have left one terminating.
+     */
     private void awaitEnd(String group) throws CloudException {
         List<String> ending = call("looking for machines that are ending", () -> ec2.describeInstances(
                 request -> request.filters(filter("instance.group-id", group))).reservations().stream()

@@ -14,11 +14,11 @@ import io.spillway.cloud.api.machine.RentedMachines.Size;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** What EC2 costs, by a table that comes with the program: to ask AWS needs a right that few keys have. */
+/** EC2 prices from a bundled table, because the pricing API needs a permission that few keys have. */
 final class Ec2Prices {
-    /** Every public IPv4 address, in each region. */
+    /** The hourly price in dollars of a public IPv4 address, in every region. */
     private static final double ADDRESS = 0.005;
-    /** AWS sells a family by its power: each size costs twice the one before. */
+    /** Within an instance family, each size costs twice the previous one. */
     private static final List<String> SIZES = List.of("nano", "micro", "small", "medium", "large", "xlarge");
 
     private Ec2Prices() {}

@@ -13,7 +13,7 @@ import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 
 /** Chooses the environment's proxy for each request, since only the SDK knows the endpoints. By itself it ignores HTTPS_PROXY. */
 final class RoutedHttpClient implements SdkHttpClient {
-    /** At most three: direct, and the proxies for HTTP and HTTPS. */
+    /** Caches at most three clients: a direct one, and one each for the HTTP and HTTPS proxies. */
     private final Map<Route, SdkHttpClient> clients = new ConcurrentHashMap<>();
 
     @Override

@@ -14,11 +14,11 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * The arguments and key files of a restore, as an encrypted script for first-boot.sh. It waits in the bucket, and its key stands in
- * the user data: neither opens anything once the other is gone.
+ * A restore's arguments and key files, as an encrypted script for first-boot.sh. The script is staged in the bucket and
+ * its key is in the user data, so neither is useful alone.
  *
- * @param key in hexadecimal digits; used once, so the counter may begin at zero
- * @param sha256 of the script
+ * @param key in hex; it is used once, so the counter may start at zero
+ * @param sha256 the hash of the plaintext script
  */
 record SealedOrder(String key, String sha256, RequestBody body) {
     static SealedOrder of(RestoreOrder order) {

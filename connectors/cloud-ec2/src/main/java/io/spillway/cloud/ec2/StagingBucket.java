@@ -15,18 +15,18 @@ import software.amazon.awssdk.services.s3.presigner.S3Presigner;
 
 import static io.spillway.cloud.ec2.Ec2Calls.call;
 
-/** The bucket in which a package, and the order of a restore, wait for a new machine. */
+/** The bucket from which a new instance downloads its package and restore script. */
 record StagingBucket(S3Client s3, Region region, String owner) {
-    /** By which the machine fetches its package. It does so in its first minutes. */
+    /** An instance downloads its package within minutes of starting. */
     private static final Duration FETCHED_WITHIN = Duration.ofHours(1);
 
-    /** Puts the package into a bucket, unless it is there, and answers an address that gives it to whoever has that. */
+    /** Uploads the package unless it is already staged, and returns a presigned URL for it. */
     String send(String account, Contents contents, Consumer<String> progress) throws CloudException {
         String bucket = bucket(account);
         if (!exists(() -> s3.headBucket(request -> request.bucket(bucket).expectedBucketOwner(account)))) {
             call("making the bucket " + bucket, () -> s3.createBucket(request -> {
                 request.bucket(bucket);
-                // The oldest region has no name here.
+                // The region us-east-1 takes no location constraint.
                 if (!region.equals(Region.US_EAST_1)) {
                     request.createBucketConfiguration(where -> where
                             .locationConstraint(region.id()));
@@ -44,7 +44,7 @@ record StagingBucket(S3Client s3, Region region, String owner) {
         return presigned(bucket, key);
     }
 
-    /** Puts an order beside the package, and answers the settings by which the machine opens it. */
+    /** Uploads a restore script, and returns the shell variables needed to fetch and decrypt it. */
     String send(String account, SealedOrder order) throws CloudException {
         String bucket = bucket(account);
         String key = owner + "/" + order.sha256() + ".restore";

@@ -6,14 +6,14 @@ import io.spillway.cloud.api.network.Network;
 
 /** How a bucket is reached, and where the credentials for it come from. */
 public record S3Access(CredentialSource credentials, Network network) {
-    /** With access keys, and with the SDK's defaults for the network. */
+    /** Returns settings that use access keys and the SDK's network defaults. */
     public static S3Access withKeys(Supplier<S3CloudStore.S3Credentials> keys) {
         return new S3Access(new CredentialSource.Keys(keys), Network.DEFAULT);
     }
 
     /** Where credentials come from. Only {@link Keys} never looks at the machine, so the others are an operator's explicit choice. */
     public sealed interface CredentialSource {
-        /** Asked for at each request, so that they can change while the target is open. */
+        /** Access keys, which are fetched for each request so that they can be rotated. */
         record Keys(Supplier<S3CloudStore.S3Credentials> current) implements CredentialSource {}
 
         /**

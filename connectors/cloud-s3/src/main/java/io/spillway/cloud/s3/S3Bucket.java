@@ -19,7 +19,7 @@ import software.amazon.awssdk.http.SdkHttpResponse;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/** The client, the bucket, and how the port's words are written in S3's. */
+/** Holds the SDK client and bucket of an S3 target, and maps keys to object names. */
 record S3Bucket(S3Client client, S3Target target, S3Settings settings, Line line) {
     /** The SDK cannot lift a timeout for one request. 32 MiB take a day at 400 bytes a second. */
     private static final Duration LONGEST_UPLOAD = Duration.ofDays(1);
@@ -36,7 +36,7 @@ record S3Bucket(S3Client client, S3Target target, S3Settings settings, Line line
         return target.prefix() + key;
     }
 
-    /** The port's key of one in the bucket; empty for one that somebody else made and the port cannot name. */
+    /** Strips the target's prefix; empty if the rest is not a valid {@link CloudKey}. */
     Optional<CloudKey> key(String inBucket) {
         try {
             return Optional.of(new CloudKey(inBucket.substring(target.prefix().length())));
@@ -46,8 +46,8 @@ record S3Bucket(S3Client client, S3Target target, S3Settings settings, Line line
     }
 
     /**
-     * Whether the bytes of a put need no signature. Over plain http somebody may listen, and send the signed headers again with other
-     * bytes of the same CRC-32C: then an object that may be replaced would be.
+     * Whether a put can skip payload signing. Over plain HTTP, an eavesdropper could replay the signed headers with
+     * other bytes of the same CRC-32C, so only put-if-absent can skip it there.
      */
     private boolean needsNoSignature(CloudSource source, PutCondition condition) {
         boolean listened = target.endpoint().filter(endpoint -> "http".equalsIgnoreCase(endpoint.getScheme()))
@@ -59,7 +59,7 @@ record S3Bucket(S3Client client, S3Target target, S3Settings settings, Line line
         return settings.dialect();
     }
 
-    /** The version id of an answer, if it is one. */
+    /** Returns a response's version ID, unless it is empty or the service returns spurious ones. */
     Optional<String> version(@Nullable String answered) {
         return Optional.ofNullable(answered)
                 .filter(id -> !id.isEmpty() && !dialect().has(S3Dialect.Deviation.STRAY_VERSION_IDS));
@@ -79,7 +79,7 @@ record S3Bucket(S3Client client, S3Target target, S3Settings settings, Line line
         return verb + " \"" + key + "\" in bucket " + name();
     }
 
-    /** Tells "no such object", to which an answer to HEAD gives no reason, from "no such bucket". */
+    /** Throws if the bucket is missing, which a 404 to an object's HEAD does not reveal. */
     void prove() throws CloudException {
         try {
             S3Exceptions.call("looking for bucket " + name(), S3Exceptions.Effect.NONE,

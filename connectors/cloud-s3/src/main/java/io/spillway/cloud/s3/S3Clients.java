@@ -25,9 +25,8 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.endpoints.S3EndpointProvider;
 
 /**
- * Makes the SDK's client, with a bound on everything. Where it sends to comes from the target alone: the SDK would also
- * follow the environment and the profile files of whoever started the process, and the target would then be another
- * bucket than its identity says.
+ * Builds the SDK's client with limits on time, retries and connections. The endpoint comes only from the target,
+ * because environment variables or profile files could otherwise redirect it to another bucket.
  */
 final class S3Clients {
     private static final ProfileFile NO_PROFILES = ProfileFile.builder().type(ProfileFile.Type.CONFIGURATION)
@@ -52,7 +51,7 @@ final class S3Clients {
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .putAuthScheme(new UnsignedBodies(dialect))
-                // Whatever is said here outranks the environment, so all of it is said.
+                // Explicit settings override the environment, so all endpoint settings are explicit.
                 .endpointOverride(target.endpoint().orElseGet(() -> ofAws(target.region())))
                 .forcePathStyle(target.endpoint().isPresent()).fipsEnabled(false).dualstackEnabled(false);
         if (target.endpoint().isPresent()) {
@@ -104,7 +103,7 @@ final class S3Clients {
         }
     }
 
-    /** Tells the line of every refusal, also of those that the SDK retries. */
+    /** Reports each response status to the transfer lane, so that it also sees throttling that the SDK retries. */
     private static final class ThrottlingReport implements ExecutionInterceptor {
         @Override
         public void afterTransmission(Context.AfterTransmission context, ExecutionAttributes attributes) {

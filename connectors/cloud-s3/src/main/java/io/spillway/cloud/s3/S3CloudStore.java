@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * often as {@link S3Settings.Limits} says.
  */
 public final class S3CloudStore implements CloudStore {
-    /** S3's limit for long; not every service has followed to more. */
+    /** S3's traditional limit of 5 TiB, which not every service has raised. */
     static final long MAX_OBJECT_BYTES = 5L << 40;
 
     private final S3Bucket bucket;
@@ -50,9 +50,7 @@ public final class S3CloudStore implements CloudStore {
     private final S3Restores restores;
     private final AtomicReference<@Nullable Versions> versions = new AtomicReference<>();
 
-    /**
-     * Opens without a call. The credentials are asked for at each request, so they can change under way.
-     */
+    /** Opens the store without a request. Credentials are fetched for each request, so they can be rotated. */
     public S3CloudStore(S3Target target, S3Settings settings, Supplier<S3Credentials> credentials) {
         this(target, settings, S3Access.withKeys(credentials));
     }
@@ -96,7 +94,7 @@ public final class S3CloudStore implements CloudStore {
                 TargetCapabilities.Locks.REMOVED_LATER);
     }
 
-    /** Asked once: a bucket that has versions never loses them, and one that gets them says so with the next object. */
+    /** Cached, because versioning cannot be undone, and the next put reveals when it has been enabled. */
     private Versions versions() throws CloudException {
         Versions known = versions.get();
         if (known == null) {

@@ -10,7 +10,7 @@ import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
-/** The body of an answer. */
+/** The body of a GetObject response. */
 final class S3Content implements CloudContent {
     private final String doing;
     private final ResponseInputStream<GetObjectResponse> stream;
@@ -37,7 +37,7 @@ final class S3Content implements CloudContent {
         }
     }
 
-    /** Bytes that nobody wants are not waited for: the connection goes with them. */
+    /** Drops the connection instead of draining unread bytes. */
     @Override
     public void close() {
         if (body.left() > 0) {

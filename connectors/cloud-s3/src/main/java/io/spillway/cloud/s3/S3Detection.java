@@ -40,10 +40,12 @@ public final class S3Detection {
     /** Garage sorts each page by random upload ids. A page of all but one is in order by chance once in 40,320 times. */
     private static final int UPLOADS = 9;
     private static final int PAGE = 100;
-    /** The CRC-32C of no bytes, and so not of those that go with it. */
+    /** The CRC-32C of empty input, which is wrong for the test's body. */
     private static final String WRONG_CRC = "AAAAAA==";
     private static final S3Dialect PLAINEST = S3Dialect.of(Deviation.NO_TRAILERS, Deviation.NO_CHECKSUMS);
-    /** For a service that keeps the CRC-32C of a single put; the strongest and cheapest first. */
+    /**
+     * Lists the dialects to try for a service that stores the CRC-32C of a single PUT, strongest and cheapest first.
+     */
     private static final List<S3Dialect> WITH_CHECKSUMS = List.of(S3Dialect.AWS, S3Dialect.of(Deviation.NO_TRAILERS),
             S3Dialect.of(Deviation.NO_TRAILERS, Deviation.COMPOSITE_CHECKSUMS));
 
@@ -110,7 +112,7 @@ public final class S3Detection {
         return bucket(checksums).dialect();
     }
 
-    /** The first put has nothing that a service could lack, so its failure is one of access. */
+    /** The first put uses no optional feature, so its failure is an access problem. */
     private void detectVersionIds() throws CloudException {
         S3Bucket bucket = bucket(PLAINEST);
         Versions versions = new S3Inspection(bucket).versions();
@@ -145,7 +147,7 @@ public final class S3Detection {
             }
             floor = S3Dialect.of(Deviation.NO_TRAILERS, Deviation.NO_MULTIPART_CHECKSUMS);
         }
-        // There is nothing weaker, so a failure here is the answer.
+        // No weaker dialect exists, so a failure here fails the detection.
         S3Bucket bucket = bucket(floor);
         StoredObject _ = putWhole(bucket, nextKey(), PutCondition.ALWAYS);
         boolean _ = storesInParts(bucket, SMALL_BYTES);
@@ -289,7 +291,7 @@ public final class S3Detection {
                 new S3Settings.Parts(S3Settings.Parts.LEAST, S3Settings.Parts.LEAST), S3Settings.Limits.DEFAULT));
     }
 
-    /** The store shares the clients, which are closed by who opened them. */
+    /** Leaves the temporary store open, because it shares clients that the caller closes. */
     private void cleanUp() {
         S3CloudStore store = new S3CloudStore(bucket(PLAINEST));
         try {

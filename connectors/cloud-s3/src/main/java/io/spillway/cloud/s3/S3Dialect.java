@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 public record S3Dialect(Set<Deviation> deviations) {
     public static final S3Dialect AWS = new S3Dialect(Set.of());
 
-    /** One difference. The names are stored, in the spelling of {@link S3Dialect#toString}. */
+    /**
+     * Names one way in which a service differs from Amazon S3. The names are stored, in the spelling of
+     * {@link S3Dialect#toString}.
+     */
     public enum Deviation {
         /** If-Match and If-None-Match on writes are refused, or not always enforced. */
         NO_CONDITIONS,
@@ -83,12 +86,12 @@ public record S3Dialect(Set<Deviation> deviations) {
         return new S3Dialect(more);
     }
 
-    /** Of an object that is sent in one request. */
+    /** Returns how single-part uploads are verified. */
     public Verification singlePart() {
         return has(Deviation.NO_CHECKSUMS) ? Verification.READ_BACK : Verification.CRC32C;
     }
 
-    /** Of an object that is sent in parts. */
+    /** Returns how multipart uploads are verified. */
     public Verification multipart() {
         if (has(Deviation.NO_CHECKSUMS) || has(Deviation.NO_MULTIPART_CHECKSUMS)) {
             return Verification.READ_BACK;

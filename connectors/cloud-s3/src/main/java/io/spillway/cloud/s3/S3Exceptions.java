@@ -17,13 +17,13 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.SdkHttpResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/** What S3's answers and the SDK's failures mean to a caller of the port; classified here and nowhere else. */
+/** Translates S3 responses and SDK failures into {@link CloudException}. No other class classifies them. */
 final class S3Exceptions {
-    /** What a call can have done when no answer comes. */
+    /** What a request may have changed if its response is lost. */
     enum Effect {
-        /** Nothing that a reader could see: reads, parts, cancelling. */
+        /** The request changes nothing visible, as with reads, part uploads and aborts. */
         NONE,
-        /** It may have made or removed an object. */
+        /** The request may have created or deleted an object. */
         VISIBLE
     }
 
@@ -42,20 +42,25 @@ final class S3Exceptions {
     private static final int NOT_IMPLEMENTED = 501;
     private static final Set<String> WRONG_REGION = Set.of("AuthorizationHeaderMalformed",
             "IllegalLocationConstraintException", "InvalidRegion");
-    /** As AWS and MinIO word it. */
+    /** Matches the region in the error messages of AWS and MinIO. */
     private static final Pattern EXPECTED_REGION = Pattern.compile("expecting '([^']+)'");
     private static final Set<String> UNREAD = Set.of("RequestTimeout", "SlowDown");
 
     private S3Exceptions() {}
 
-    /** Makes a call and puts its failure into the port's words; {@code doing} says what was tried on which key. */
+    /**
+     * Calls the SDK and translates a failure.
+     *
+     * @param doing the operation and key, for the message
+     */
     static <T> T call(String doing, Effect effect, Call<T> call) throws CloudException {
         try {
             return call.make();
         } catch (S3Exception e) {
             throw answered(doing, effect, e);
         } catch (SdkException | UncheckedIOException e) {
-            // The second comes from a source that failed while it was signed; the put passes the source's own error on.
+            // UncheckedIOException means that the source failed during signing. The put rethrows the source's own
+            // error.
             throw unanswered(doing, effect, e);
         }
     }
@@ -129,7 +134,7 @@ final class S3Exceptions {
 
     private static CloudException preconditionFailed(String doing, Effect effect, S3Exception e) {
         if (effect == Effect.VISIBLE && e.numAttempts() > 1) {
-            // The try before may have been the one that stored what this one met.
+            // An earlier attempt may have stored the object that made this condition fail.
             return new CloudException.OutcomeUnknown(doing + ": the condition failed on a second try", e);
         }
         return new CloudException.PreconditionFailed(doing + ": the condition does not hold", e);
@@ -156,7 +161,7 @@ final class S3Exceptions {
             return denied(doing, e);
         }
         if (WRONG_BYTES.contains(code)) {
-            return new CloudException.Corrupt(doing + ": other bytes arrived than were sent: " + describe(e), e);
+            return new CloudException.Corrupt(doing + ": checksum mismatch in transit: " + describe(e), e);
         }
         if (UNREAD.contains(code)) {
             return new CloudException.Unavailable(doing + ": " + describe(e), RETRY_AFTER, e);

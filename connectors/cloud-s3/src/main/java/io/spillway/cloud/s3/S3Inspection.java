@@ -24,7 +24,7 @@ final class S3Inspection {
         this.bucket = bucket;
     }
 
-    /** Where versioning is suspended older versions still stand, and new ones replace each other. */
+    /** A bucket with suspended versioning counts as versioned, because its older versions remain. */
     Versions versions() throws CloudException {
         BucketVersioningStatus status = versioning();
         return status == BucketVersioningStatus.ENABLED || status == BucketVersioningStatus.SUSPENDED
@@ -112,7 +112,7 @@ final class S3Inspection {
         }
     }
 
-    /** By prefix alone: a rule that also asks for tags or sizes may still meet an object of ours. */
+    /** Compares only prefixes, because a rule that also filters by tag or size may still match our objects. */
     @SuppressWarnings("deprecation") // Rules from before 2016 have their prefix outside the filter, and still work.
     private boolean mayMeetOurs(LifecycleRule rule) {
         String prefix = rule.prefix() == null ? "" : rule.prefix();

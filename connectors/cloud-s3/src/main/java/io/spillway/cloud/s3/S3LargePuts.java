@@ -40,10 +40,9 @@ import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 
 /**
- * Storing objects in concurrent parts. Each part is read once, to send it: its CRC-32C follows its bytes, and S3 compares them. Only where an
- * earlier attempt has left a part under the same number is ours read for its CRC-32C first, by which the other is known again. The
- * CRC-32C of the whole is S3's evidence; that of the parts together is compared with it before the upload is completed. A service that
- * can do less gets the checksum before the bytes, as its {@link S3Dialect} says.
+ * Uploads objects in concurrent parts. Each part is read once, with a trailing CRC-32C that S3 verifies. If an earlier
+ * attempt left a part, ours is checksummed first to see whether that can be reused. Before completion, the combined
+ * part checksums are compared with the source's. Some {@link S3Dialect}s need the checksum before the body.
  */
 final class S3LargePuts {
     /** S3's limit. */
@@ -80,7 +79,7 @@ final class S3LargePuts {
             journal.clear();
             return stored;
         } catch (CorruptSourceException | CloudException.PreconditionFailed e) {
-            // Going on with these bytes cannot succeed.
+            // Resuming this upload could never succeed.
             cancel(upload);
             journal.clear();
             throw e;
@@ -106,7 +105,10 @@ final class S3LargePuts {
         return S3StorageClass.isArchive(bucket.settings().classOf(key));
     }
 
-    /** No read can show what a repeated completion did to an archived object. Only AWS is trusted with one: its reference asks for retries. */
+    /**
+     * Whether the completion must not be retried. An archived object cannot be read to detect damage from a retry, so
+     * only AWS, whose reference asks for retries, is trusted.
+     */
     private boolean completesOnce(CloudKey key) {
         return isArchived(key) && !bucket.target().isAws();
     }
@@ -145,10 +147,10 @@ final class S3LargePuts {
         return new UploadId(key, id);
     }
 
-    /** Whether the upload is still there; if so its parts are added. */
+    /** Adds the upload's parts to the map. Returns false if the upload no longer exists. */
     private boolean listParts(UploadId upload, Map<Integer, Part> there) throws CloudException {
         try {
-            S3Exceptions.call(bucket.doing("going on with", upload.key()), S3Exceptions.Effect.NONE, () -> {
+            S3Exceptions.call(bucket.doing("resuming", upload.key()), S3Exceptions.Effect.NONE, () -> {
                 bucket.client().listPartsPaginator(list -> list.bucket(bucket.name())
                         .key(bucket.key(upload.key())).uploadId(upload.id())).parts()
                         .forEach(part -> there.put(part.partNumber(), part));
@@ -181,7 +183,6 @@ final class S3LargePuts {
 
     private record SentPart(CompletedPart part, int crc32c, long length) {}
 
-    /** One attempt at an upload. */
     private final class Sending {
         private final UploadId upload;
         private final CloudSource source;
@@ -235,7 +236,7 @@ final class S3LargePuts {
                     : sendWithCrc(slot, number, request, bytes, from, earlier));
         }
 
-        /** Answers the part's CRC-32C, which the service has verified. */
+        /** Uploads or reuses a part, whose CRC-32C the service verifies. */
         private SentPart sendWithCrc(Lane.Slot slot, int number, UploadPartRequest.Builder request, SourceStretch bytes,
                 long from,
                 Optional<Part> earlier) throws CloudException, IOException {
@@ -263,7 +264,7 @@ final class S3LargePuts {
                     bytes.length());
         }
 
-        /** Answers the CRC-32C of the part's bytes. An earlier part is known by its entity tag, where that is its MD5. */
+        /** Uploads a part with Content-MD5, or reuses an earlier one whose ETag equals that MD5. */
         private SentPart sendWithMd5(Lane.Slot slot, int number, UploadPartRequest.Builder request, SourceStretch bytes,
                 Optional<Part> earlier) throws CloudException, IOException {
             RunningChecksum crc = RunningChecksum.of(Checksum.Algorithm.CRC32C);
@@ -326,7 +327,7 @@ final class S3LargePuts {
             }
             var answer = S3Exceptions.call(bucket.doing("completing", upload.key()), S3Exceptions.Effect.VISIBLE,
                     () -> bucket.client().completeMultipartUpload(complete.build()));
-            // The answer to a completion does not say what the service keeps.
+            // The completion's response does not show what the service stored.
             return reads.confirm(upload.key(), answer.versionId(), answer.eTag(), source.length(), sent,
                     !isArchived(upload.key()));
         }

@@ -26,8 +26,8 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 
 /**
- * Listings. A page of versions ends behind whole keys where it can, so that going on does not depend on a version that
- * has been removed since.
+ * Lists objects, versions and uploads. A page ends at a key boundary where possible, so that the cursor does not depend
+ * on a deleted version.
  */
 final class S3Listings {
 
@@ -40,9 +40,8 @@ final class S3Listings {
     private record Seen(CloudKey key, boolean latest, Listing.Item item, Instant modified) {}
 
     /**
-     * Asks for a page. Others may write keys to the bucket that XML cannot hold, and one of them makes a whole page unreadable: it is
-     * asked for again with its keys in URL encoding, which the SDK takes off. Not every page is, since some services (LocalStack is
-     * one) then go on at the wrong key.
+     * Fetches a page, and retries with URL encoding if a foreign key makes the XML malformed. Encoding is not the
+     * default, because some services, such as LocalStack, then resume at the wrong key.
      */
     private static <T> T page(String doing, S3Exceptions.Call<T> ask, Runnable encode) throws CloudException {
         return S3Exceptions.call(doing, S3Exceptions.Effect.NONE, () -> {
@@ -94,7 +93,7 @@ final class S3Listings {
             if (!items.isEmpty()) {
                 return new Listing(items, Optional.of(new ListCursor.AfterKey(items.getLast().key())));
             }
-            // Nothing but names that the port cannot say.
+            // The page held only names that are not valid keys.
             ask.continuationToken(answer.nextContinuationToken());
         }
     }

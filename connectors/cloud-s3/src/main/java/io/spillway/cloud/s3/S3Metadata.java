@@ -25,7 +25,7 @@ final class S3Metadata {
     /** On the owner's marker: the service's {@link S3Dialect}, for a site or a restore that may not write to detect it. */
     static final String DIALECT = "spillway-dialect";
 
-    /** Of the object's name and its label. */
+    /** The header budget for the object's name and label. */
     private static final int MOST_HEADER_BYTES = 5000;
     /** "x-amz-meta-" twice, and what separates headers. */
     private static final int HEADER_FRAME = 27;
@@ -33,8 +33,8 @@ final class S3Metadata {
     private S3Metadata() {}
 
     /**
-     * What S3 takes of a label, with our own pairs added. Its limits are 2 KB of metadata, and 8 KB of all headers, signature and session
-     * token included.
+     * Trims a label to S3's limits and adds our own metadata. S3 allows 2 KB of metadata, and 8 KB of headers including
+     * signature and session token.
      */
     static CloudLabel fitting(String inBucket, CloudLabel label, Map<String, String> own) {
         Map<String, String> others = new HashMap<>(label.metadata());
@@ -56,7 +56,9 @@ final class S3Metadata {
                 .map(Map.Entry::getValue).findFirst();
     }
 
-    /** Depends on how the object was written and not on the dialect, so that it stays the same when the service learns more. */
+    /**
+     * Returns the object's checksum. It ignores the dialect, so that it stays the same when the service gains features.
+     */
     static Optional<Checksum> evidence(HeadObjectResponse head) {
         Optional<Checksum> declared = declared(head);
         if (declared.isPresent()) {

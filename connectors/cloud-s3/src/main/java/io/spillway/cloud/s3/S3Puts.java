@@ -71,7 +71,7 @@ final class S3Puts {
     private void requireSupported(CloudKey key, PutCondition condition) throws CloudException {
         if (!bucket.settings().conditionalWrites().conditions().contains(condition.kind())) {
             throw new CloudException.Refused(bucket.doing("storing", key),
-                    "the target decides no conditions, as its settings say");
+                    "the target's settings say that it does not support conditional writes");
         }
     }
 
@@ -135,7 +135,7 @@ final class S3Puts {
         return md5.digest();
     }
 
-    /** Hands each header that the label has to what takes it. */
+    /** Passes each of the label's headers to its setter. */
     static void hand(CloudLabel label, Map<String, Consumer<String>> takes) {
         takes.forEach((name, taking) -> Optional.ofNullable(label.headers().get(name)).ifPresent(taking));
     }

@@ -31,7 +31,7 @@ import software.amazon.awssdk.services.s3.model.ObjectLockLegalHoldStatus;
 
 /** Opening and describing objects. */
 final class S3Reads {
-    /** A move asks for its object again within minutes. So many entries take about a megabyte. */
+    /** A move checks its object again within minutes. This many entries take about a megabyte. */
     private static final int REMEMBERED = 4096;
     private static final int BUFFER_BYTES = 64 << 10;
 
@@ -73,7 +73,10 @@ final class S3Reads {
         }
     }
 
-    /** S3 cuts a range that goes past the end, and a service that knows no ranges answers the whole. */
+    /**
+     * Checks the returned range, because S3 truncates one that passes the end, and a service without range support
+     * returns the whole object.
+     */
     private static void requireRange(String doing, ReadRange range, GetObjectResponse answer) throws CloudException {
         if (range instanceof ReadRange.Part part) {
             String expected = "bytes " + part.offset() + "-" + (part.end() - 1) + "/";
@@ -142,7 +145,7 @@ final class S3Reads {
                 throw new CloudException.Corrupt(bucket.doing("storing", key) + ": the service answered no entity tag");
             }
             ExactRef ref = new ExactRef(key, Generation.Exact.of(bucket.version(version), S3Bucket.unquoted(etag)));
-            // Without versions, an earlier write of equal bytes had the same name.
+            // In an unversioned bucket, an earlier write of the same bytes had the same ETag.
             readBack.remove(ref);
             if (lastByte) {
                 LastByte.require(this::open, ref.ref(), length);

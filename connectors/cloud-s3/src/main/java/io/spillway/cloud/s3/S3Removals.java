@@ -16,7 +16,7 @@ import software.amazon.awssdk.services.s3.model.DeleteObjectsResponse;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.S3Error;
 
-/** Removals: of versions many in one request, of objects without versions one by one, compared before. */
+/** Deletes versions in batches, and unversioned objects singly after checking their ETags. */
 final class S3Removals {
     /** The id of an object that came before its bucket kept versions. */
     static final String UNVERSIONED = "null";
@@ -125,11 +125,11 @@ final class S3Removals {
         return removals;
     }
 
-    /** Few services compare and remove at once, and not every one that cannot says so; hence two requests. */
+    /** Checks the ETag in a separate request, because many services silently ignore conditions on deletes. */
     private Removal deleteTagged(ExactRef ref, Generation.Tagged tagged) {
         try {
             if (reads.recorded(ref.ref()).version().isPresent()) {
-                // It keeps versions since it was asked.
+                // Versioning has been enabled since the bucket was last checked.
                 return deleteUnversioned(ref, tagged);
             }
             S3Exceptions.call(bucket.doing("removing", ref.key()), S3Exceptions.Effect.VISIBLE,

@@ -39,7 +39,7 @@ final class S3Restores {
         if (answer.restore() != null) {
             return restored(doing, answer.restore());
         }
-        // Objects of INTELLIGENT_TIERING tell by the status that they have come to an archive.
+        // Intelligent-Tiering reports archival in the archive status, not in the storage class.
         boolean archived = answer.archiveStatus() != null || (answer.storageClassAsString() != null
                 && S3StorageClass.isArchive(answer.storageClassAsString()));
         return archived ? new Readable.Archived() : new Readable.Always();
@@ -65,7 +65,7 @@ final class S3Restores {
                         .glacierJobParameters(job -> job.tier(switch (speed) {
                             case BULK -> Tier.BULK;
                             case STANDARD -> Tier.STANDARD;
-                            // The deep archives know nothing quicker than this.
+                            // Deep archive tiers have no expedited retrieval.
                             case EXPEDITED ->
                                 tiering || bucket.settings().classOf(ref.key()).equals(S3StorageClass.DEEPEST)
                                         ? Tier.STANDARD
@@ -74,7 +74,7 @@ final class S3Restores {
         if (ref.generation() instanceof Generation.Version version) {
             restore.versionId(version.id());
         }
-        // Asked twice, it answers the second time that it is at it: nothing can come of a lost answer but that.
+        // A restore request is idempotent, so a lost response is harmless.
         S3Exceptions.call(bucket.doing("restoring", ref.key()), S3Exceptions.Effect.NONE, () -> {
             try {
                 return bucket.client().restoreObject(restore.build());

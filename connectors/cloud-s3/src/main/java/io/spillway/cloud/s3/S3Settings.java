@@ -35,10 +35,10 @@ public record S3Settings(String storageClass, Predicate<CloudKey> archived, S3Di
     }
 
     /**
-     * How large objects are cut.
+     * Multipart upload sizes.
      *
-     * @param resumableFrom bytes from which an object is sent in parts
-     * @param partBytes of one part; S3 takes 5 MiB to 5 GiB
+     * @param resumableFrom the object size from which uploads are multipart
+     * @param partBytes the part size, 5 MiB to 5 GiB
      */
     public record Parts(long resumableFrom, long partBytes) {
         /** S3's own limits. */
@@ -57,15 +57,14 @@ public record S3Settings(String storageClass, Predicate<CloudKey> archived, S3Di
     }
 
     /**
-     * What bounds every call.
+     * Timeouts and retry limits.
      *
-     * @param connect until a connection stands
-     * @param silence the longest wait for the next bytes of an answer, or for the service to take those of a request;
-     *        {@link CompletionAwaitingClient} extends it for multipart completions
-     * @param attempt one try of a call, until its answer begins; an upload is bounded by silence alone
-     * @param call all tries of such a call
-     * @param attempts at most, the first counted
-     * @param connections at most in one pool; multipart completions have a second pool
+     * @param silence the longest wait without progress in either direction; {@link CompletionAwaitingClient} extends it
+     *     for multipart completions
+     * @param attempt the limit of one attempt until its response starts; it does not apply to uploads
+     * @param call the limit of all attempts together
+     * @param attempts the maximum, including the first
+     * @param connections the pool size; multipart completions have a second pool
      */
     public record Limits(Duration connect, Duration silence, Duration attempt, Duration call, int attempts,
             int connections) {
@@ -86,7 +85,7 @@ public record S3Settings(String storageClass, Predicate<CloudKey> archived, S3Di
 
     public S3Settings {
         if (!storageClass.matches("[A-Z][A-Z0-9_]*")) {
-            throw new IllegalArgumentException("class: \"" + storageClass + "\" is no storage class of S3");
+            throw new IllegalArgumentException("class: \"" + storageClass + "\" is not an S3 storage class");
         }
     }
 

@@ -29,7 +29,7 @@ public final class S3StorageClass {
         }
         String folded = folded(shown);
         if (all().anyMatch(known -> folded.equals(folded(known)))) {
-            throw new IllegalArgumentException("S3 writes its classes so: " + new TreeSet<>(all().toList()));
+            throw new IllegalArgumentException("S3 spells its storage classes as follows: " + new TreeSet<>(all().toList()));
         }
         return STANDARD;
     }

@@ -13,7 +13,7 @@ import io.spillway.cloud.api.TargetIdentity;
  * @param prefix of our keys, empty or ending with a slash
  */
 public record S3Target(String bucket, String region, Optional<URI> endpoint, String prefix) {
-    /** With a key of the port it stays under S3's 1024 bytes. */
+    /** Keeps prefix plus key within S3's limit of 1024 bytes. */
     private static final int MAX_PREFIX_BYTES = 200;
 
     public S3Target {

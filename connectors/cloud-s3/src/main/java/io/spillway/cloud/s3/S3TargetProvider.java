@@ -36,7 +36,7 @@ public final class S3TargetProvider implements TargetProvider {
     private static final String STORED_CLASS = TargetOptions.STORED_CLASS;
     private static final String AWS_PROFILE = "aws-profile";
     private static final String AWS_CHAIN = "aws-chain";
-    /** Absent for AWS, and for services that do all that it does. */
+    /** The dialect setting is absent for AWS and fully compatible services. */
     private static final String DIALECT = "dialect";
     private static final String DEFAULT_REGION = "us-east-1";
 
@@ -91,7 +91,7 @@ public final class S3TargetProvider implements TargetProvider {
             target(settings);
             return settings;
         } catch (IllegalArgumentException e) {
-            throw new InvalidTargetException("the target cannot be described so: " + e.getMessage(), e);
+            throw new InvalidTargetException("invalid target settings: " + e.getMessage(), e);
         }
     }
 
@@ -257,7 +257,7 @@ public final class S3TargetProvider implements TargetProvider {
                 () -> " in " + kept.get(TargetOptions.REGION)) + ", stored in class " + kept.get(STORED_CLASS);
     }
 
-    /** Other services speak S3 too, at an endpoint and a price of their own. */
+    /** List prices apply only to AWS, not to other endpoints. */
     @Override
     public Optional<PriceKey> priceKey(Map<String, String> settings) {
         TargetSettings kept = new TargetSettings(settings);

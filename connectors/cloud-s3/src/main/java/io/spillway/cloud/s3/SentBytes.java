@@ -8,7 +8,7 @@ import io.spillway.cloud.api.SourceStretch;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.ContentStreamProvider;
 
-/** A stretch of a source as the body of a request. */
+/** Adapts a range of a source to the SDK's request body. */
 final class SentBytes {
     private SentBytes() {}
 

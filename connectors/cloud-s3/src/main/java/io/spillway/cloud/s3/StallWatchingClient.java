@@ -25,7 +25,6 @@ import software.amazon.awssdk.utils.AttributeMap;
  * one write took.
  */
 record StallWatchingClient(SdkHttpClient client, Duration silence) implements SdkHttpClient {
-    /** How often the watch looks within the limit. */
     private static final int LOOKS = 60;
 
     /** The SDK closes an HTTP client only if it has built it. */

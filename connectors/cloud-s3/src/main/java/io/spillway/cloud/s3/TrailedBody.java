@@ -10,15 +10,15 @@ import java.util.zip.CRC32C;
 import io.spillway.line.BulkInput;
 
 /**
- * A body in the chunks of {@code aws-chunked}, with its CRC-32C behind the last one. It has the length that the SDK has told S3 of its
- * own, which allocates every chunk anew: a gigabyte of garbage for each that is sent.
+ * Encodes a body as {@code aws-chunked} with a trailing CRC-32C. It replaces the SDK's encoder, which allocates every
+ * chunk, and must produce the same length.
  */
 final class TrailedBody extends BulkInput {
-    /** As S3 calls it. */
+    /** The value of x-amz-content-sha256 for this encoding. */
     static final String HOW = "STREAMING-UNSIGNED-PAYLOAD-TRAILER";
-    /** The SDK's, since the length of the body depends on it. */
+    /** Must equal the SDK's chunk size, because the declared content length depends on it. */
     private static final int CHUNK = 128 << 10;
-    /** Before a chunk's bytes there is its length in hex, at most. */
+    /** A chunk's header is its length in hex and a CRLF. */
     private static final int HEAD = 7;
 
     private final InputStream in;

@@ -17,9 +17,8 @@ import software.amazon.awssdk.identity.spi.IdentityProvider;
 import software.amazon.awssdk.identity.spi.IdentityProviders;
 
 /**
- * AWS's signature, without the body where a request says so. Over https the SDK signs no body of an object. Over plain http it always
- * does, which takes a SHA-256 of every byte, also where the bytes are encrypted and tell by themselves if anybody has changed them. So
- * the signer is told that such a request goes over https.
+ * A SigV4 signer that skips the payload on request. Over plain HTTP the SDK always hashes the payload, even if it has
+ * authenticated encryption, so such requests are presented to its signer as HTTPS.
  */
 final class UnsignedBodies implements AwsV4AuthScheme, AwsV4HttpSigner {
     private static final String HEADER = "x-amz-content-sha256";
@@ -35,7 +34,7 @@ final class UnsignedBodies implements AwsV4AuthScheme, AwsV4HttpSigner {
         this.dialect = dialect;
     }
 
-    /** Says of a request that its body needs no signature, in S3's own word for it. */
+    /** Marks a request as UNSIGNED-PAYLOAD. */
     static void ask(AwsRequestOverrideConfiguration.Builder request) {
         request.putHeader(HEADER, UNSIGNED);
     }
@@ -74,7 +73,7 @@ final class UnsignedBodies implements AwsV4AuthScheme, AwsV4HttpSigner {
 
     private <T extends AwsCredentialsIdentity> SignedRequest withoutBody(SignRequest<T> request, SdkHttpRequest sent,
             ContentStreamProvider body) {
-        // The name of the host, which is signed, tells the port unless it is the protocol's own.
+        // The signed Host header includes the port unless it is the protocol's default.
         int port = sent.protocol().equals("http") && sent.port() == HTTP ? HTTPS : sent.port();
         SignedRequest signed = scheme.signer().sign(request.toBuilder().payload(InputStream::nullInputStream)
                 .request(sent.toBuilder().protocol("https").port(port).removeHeader(HEADER).build()).build());

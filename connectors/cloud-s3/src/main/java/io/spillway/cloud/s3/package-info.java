@@ -1,7 +1,8 @@
 /**
- * S3 and what speaks its protocol, as a cloud target, by the AWS SDK's synchronous client. This is the one place where
- * a call to S3 is tried again (by the SDK, bounded) and the only one that knows S3's errors. No type of the SDK leaves
- * the package.
+ * Amazon S3 and compatible services as a target. {@code S3TargetProvider} validates its options, {@code S3CloudStore}
+ * implements the store, and {@code S3Detection} finds how a service differs from AWS.
+ *
+ * <p>Only the SDK's synchronous client retries, and none of its types or errors leaves the package.
  */
 @NullMarked
 package io.spillway.cloud.s3;

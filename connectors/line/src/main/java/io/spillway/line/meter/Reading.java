@@ -8,16 +8,16 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What the meter of a transfer shows.
+ * A snapshot of a transfer's progress.
  *
  * @param updated when its last work ended, or now
- * @param seconds for which it ran, without pauses
- * @param finished bytes that have arrived
- * @param underWay bytes of unfinished work that have moved
- * @param left bytes; empty if the meter was not told
- * @param rate in bytes a second, lately
- * @param recentWaits the weight of each reason, lately
- * @param waits the seconds for each reason, since the start
+ * @param seconds the running time without pauses
+ * @param finished bytes of completed work
+ * @param underWay bytes moved by unfinished work
+ * @param left the remaining bytes; empty if unknown
+ * @param rate the recent rate in bytes per second
+ * @param recentWaits the recent weight of each wait reason
+ * @param waits the total seconds of each wait reason
  */
 public record Reading(TransferId id, boolean running, Instant begun, Instant updated, double seconds, long objects,
         long finished, long underWay, Optional<Long> left, double rate, Map<Wait, Double> recentWaits,

@@ -17,7 +17,7 @@ public final class TransferMeter {
     private static final Duration GAP = Duration.ofSeconds(3);
     /** The time constant of the recent rate and waits. */
     private static final double RECENT_SECONDS = 8;
-    /** After so long without a byte the rate is 0, and not ever smaller. */
+    /** After this long without progress, the rate is reported as 0 instead of decaying further. */
     private static final Duration STALL = Duration.ofSeconds(20);
     private static final List<Wait> IMPOSED = List.of(Wait.RATE_LIMIT, Wait.CLIENTS);
     private static final List<Wait> RESOURCES = List.of(Wait.LINE, Wait.FOLDER, Wait.DISK);
@@ -104,7 +104,10 @@ public final class TransferMeter {
         return works.isEmpty() ? Duration.ofNanos(nanos.getAsLong() - sampled) : Duration.ZERO;
     }
 
-    /** A limit that holds any thread back is exhausted, whatever the other threads do. Otherwise each work has one vote. */
+    /**
+     * Attributes a sample to wait reasons. A limit that blocks any thread gets all of it; otherwise each unit of work
+     * counts equally.
+     */
     private Map<Wait, Double> shares() {
         for (Wait limit : IMPOSED) {
             if (works.stream().anyMatch(work -> work.threads(limit) > 0)) {

@@ -12,11 +12,11 @@ public final class TransferMeters {
     /** Shared by all transfers of this process. */
     public static final TransferMeters NODE = new TransferMeters();
 
-    /** Of each kind, so that frequent backups do not displace last night's run. */
+    /** The history is per kind, so that frequent backups do not displace last night's run. */
     private static final int KEPT = 10;
     /** Work without a job counts as a new transfer after such a pause. */
     private static final Duration PAUSE = Duration.ofSeconds(30);
-    /** Not a round number, which would keep step with the slices of rate limits. */
+    /** The sampling interval is not a round number, so that it does not align with the time slices of rate limits. */
     private static final Duration SAMPLE_EVERY = Duration.ofMillis(37);
 
     /** The least recently used first. */

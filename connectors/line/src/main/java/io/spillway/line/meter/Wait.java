@@ -10,7 +10,7 @@ public enum Wait {
     DISK,
     /** A limit that an operator has set. */
     RATE_LIMIT,
-    /** It yields to client requests. */
+    /** The transfer yields to client requests. */
     CLIENTS,
     /** Other threads of the transfer, whose waits count instead. */
     QUEUE

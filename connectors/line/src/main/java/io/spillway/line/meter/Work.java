@@ -133,7 +133,7 @@ public final class Work implements AutoCloseable {
         return size == 0 ? moved.get() : (long) (size * Math.min(1, (double) moved.get() / payload / copies));
     }
 
-    /** What the running uploads of a work of unknown size still have to send. */
+    /** Returns the bytes that running uploads have yet to send, or 0 if the work's total size is known. */
     long unsent() {
         return size == 0 ? Math.max(0, announced.get() - moved.get()) : 0;
     }
@@ -158,7 +158,10 @@ public final class Work implements AutoCloseable {
         }
     }
 
-    /** Instead of {@link #close}: leaves this thread, and ends when it is known whether its one object has arrived. */
+    /**
+     * Detaches this work from the thread, and ends it when its object is acknowledged or fails. Use it instead of
+     * {@link #close}.
+     */
     public void closeWhen(CompletionStage<Boolean> acknowledged) {
         count(new Context(this, Wait.QUEUE, false), 1);
         scope.close();

@@ -7,7 +7,10 @@ import java.util.function.DoubleSupplier;
 import io.spillway.line.meter.Wait;
 import io.spillway.line.meter.Work;
 
-/** Serves reserved amounts in order at a rate. Turns are counted in amounts, not times, so a new rate also applies to callers that wait. */
+/**
+ * Grants reservations in order at a given rate. Queue positions are amounts, not times, so a new rate also applies to
+ * waiting callers.
+ */
 public final class RateLimiter {
     private final DoubleSupplier perSecond;
     private final Duration burst;
@@ -27,7 +30,9 @@ public final class RateLimiter {
         this.servedAt = ticker.nanos();
     }
 
-    /** Returns the turn at which the amount may begin. It has had its time at the turn plus the amount. */
+    /**
+     * Reserves an amount, and returns the queue position at which it starts. It ends at that position plus the amount.
+     */
     public synchronized double reserve(double amount) {
         double _ = serve();
         double turn = reserved;
@@ -40,7 +45,10 @@ public final class RateLimiter {
         return (long) (Math.max(0, turn - served) * 1e9 / rate);
     }
 
-    /** Waits for a turn, unless the thread is interrupted or the caller gives up. Returns the nanoseconds waited. */
+    /**
+     * Waits for a queue position, unless the thread is interrupted or the caller cancels. Returns the nanoseconds
+     * waited.
+     */
     public long await(double turn, BooleanSupplier givesUp) {
         if (nanosUntil(turn) == 0) {
             return 0;

@@ -48,7 +48,7 @@ public final class Throttle {
         return passed.sum();
     }
 
-    /** Waits until so many bytes have had their time, or the job is stopped. */
+    /** Waits as long as these bytes take at the rate limit, or until the job is stopped. */
     public void spend(long bytes) {
         if (Double.isFinite(bytesPerSecond)) {
             long _ = limiter.await(limiter.reserve((double) bytes) + bytes, this::isStopped);

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 public interface Ticker {
     Ticker SYSTEM = System::nanoTime;
 
-    /** Only differences have a meaning. */
+    /** Returns a time in nanoseconds that is meaningful only relative to another reading. */
     long nanos();
 
     /** Waits. It may return early, and does so at once if the thread is interrupted. */

@@ -1,4 +1,4 @@
-/** When to go on: the monotonic clock, the backoff between retries, and rate limits. */
+/** The monotonic clock, retry backoff and rate limits. */
 @NullMarked
 package io.spillway.line.pace;
 

@@ -20,9 +20,9 @@ import io.spillway.line.meter.Work;
  * that would close its file channel, which waits for the call too.
  */
 public class CallTimeout {
-    /** Calls at a time, with those left behind: four times the gateway's concurrent reads from targets. */
+    /** Limits concurrent calls, including abandoned ones, to four times the gateway's concurrent reads from targets. */
     private static final int MAX_CALLS = 256;
-    /** The same bound for all instances together. */
+    /** Limits concurrent calls across all instances. */
     private static final int MAX_THREADS = 2048;
     private static final long LOOK_MILLIS = 100;
     private static final AtomicInteger ALL_CALLS = new AtomicInteger();
@@ -58,7 +58,7 @@ public class CallTimeout {
         THREADS.execute(call);
     }
 
-    /** Whether a call that was given up has still not ended. */
+    /** Whether a call that timed out is still running. */
     public final boolean hasLeftBehind() {
         return leftBehind.get() > 0;
     }

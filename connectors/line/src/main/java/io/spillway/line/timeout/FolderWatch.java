@@ -12,15 +12,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /**
- * Tells a hung folder from a slow call. When a call takes long, a probe opens one file in the folder. If that gets no answer either,
- * the folder hangs: waiting calls are given up, and new ones fail at once until a probe is answered. An error is an answer.
+ * Distinguishes a hung folder from a slow call. When a call takes long, a probe opens one file in the folder. If the
+ * probe blocks too, the folder is hung: waiting calls are abandoned, and new ones fail at once until a probe returns,
+ * even with an error.
  */
 public final class FolderWatch {
-    /** For a call before the probe starts, and again for the probe. */
+    /** A call this slow starts a probe, and a probe this slow means that the folder hangs. */
     private static final Duration SLOW = Duration.ofSeconds(4);
     /** Half of the time for which S3 clients wait by default. */
     private static final Duration BRIEF = Duration.ofSeconds(30);
-    /** Above this number, folders that answer are forgotten. */
+    /** Above this many watches, those of responsive folders are evicted. */
     private static final int REMEMBERED = 256;
     /** Each probe of a hung folder keeps a thread. The growing pauses between them reach this number only after years. */
     private static final int MAX_PROBES = 128;
@@ -57,12 +58,12 @@ public final class FolderWatch {
                 file -> new FolderWatch(folder, file, System::nanoTime));
     }
 
-    /** For calls that do little. They are given up after half a minute even if the folder answers probes. */
+    /** Returns the timeout for small calls, which expires after 30 seconds even if probes succeed. */
     public CallTimeout brief() {
         return brief;
     }
 
-    /** For calls that may take any time while the folder answers probes. */
+    /** Returns the timeout for long calls, which expires only when the folder hangs. */
     public CallTimeout lengthy() {
         return lengthy;
     }

@@ -10,12 +10,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import io.spillway.line.Lane;
 
 /**
- * Aborts a request whose body the other side does not take: a time limit of the socket bounds only what is read. One write
- * that lasts as long as the limit is a stall; a slow line goes on, since each write is small.
+ * Aborts a request whose body the peer stops reading, because a socket timeout bounds only reads. A single write that
+ * lasts as long as the limit is a stall; a slow connection is unaffected, since each write is small.
  */
 public final class StallWatch implements AutoCloseable {
     private static final long NOT_WRITING = -1;
-    /** Looks so many times within the limit. */
     private static final int LOOKS = 60;
 
     private final Runnable abort;
@@ -45,7 +44,7 @@ public final class StallWatch implements AutoCloseable {
             }
             abort.run();
         } catch (InterruptedException _) {
-            // The body is out, and its answer is there or has failed.
+            // The request has ended.
         }
     }
 

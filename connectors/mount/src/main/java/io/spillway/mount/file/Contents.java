@@ -25,7 +25,7 @@ final class Contents {
 
     private final Bucket bucket;
     private final BlockCache cache;
-    /** By offset. */
+    /** The cached blocks, by file offset. */
     private final NavigableMap<Long, Block> blocks = new ConcurrentSkipListMap<>();
     private volatile Source base;
     /** A function changed the last upload, so the base does not hold the bytes that were written. */

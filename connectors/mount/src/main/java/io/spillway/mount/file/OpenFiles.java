@@ -102,7 +102,7 @@ public final class OpenFiles {
         return share(key, writable).orElseThrow();
     }
 
-    /** Also stores what was written through a memory mapping after the close. */
+    /** Releases a descriptor, and stores any data that was written through a memory mapping after the close. */
     public void release(Descriptor descriptor) throws IOException {
         descriptor.reader.close();
         try {

@@ -37,7 +37,7 @@ final class Publisher {
     private final Map<String, String> headers;
     private @Nullable PartUploads parts;
     private String writeId = "";
-    /** Of the last single PUT. */
+    /** The checksum of the last single PUT. */
     private String sentChecksum = "";
     /** The last write failed with an unknown outcome. It must be repeated, with its id, before the file changes again. */
     private boolean unconfirmed;

@@ -12,16 +12,16 @@ import java.util.function.UnaryOperator;
 
 /** The objects of one bucket. A failed condition is an {@link ErrnoException#isConflict() conflict}. */
 public final class Bucket {
-    /** In place of an expected ETag: the object must not exist. */
+    /** Passed as the expected ETag, this requires that the object does not exist. */
     public static final String ABSENT = "";
-    /** In place of an expected ETag: no condition. */
+    /** Passed as the expected ETag, this makes the request unconditional. */
     public static final String ANY = "any";
     public static final int PAGE = 1000;
     /** The limit of PutObject and CopyObject. */
     public static final long MAX_PUT_BYTES = 5L << 30;
     private static final long COPY_PART_BYTES = 1L << 30;
 
-    /** For a key that is confined to its prefix. Programs refuse to write where nothing is free. */
+    /** Reported when the access key is confined to a prefix. Programs refuse to write if no space is free. */
     private static final Capacity UNKNOWN = new Capacity(0, 1L << 50);
 
     final Endpoints endpoints;
@@ -66,7 +66,7 @@ public final class Bucket {
         }
     }
 
-    /** Reads up to so many bytes of a small object. */
+    /** Reads up to {@code limit} bytes of a small object. */
     public byte[] get(String key, int limit) throws IOException {
         return endpoints.call(request("GET", key).header("range", "bytes=0-" + (limit - 1)),
                 response -> response.body.readNBytes(limit));
@@ -124,7 +124,7 @@ public final class Bucket {
         return list(listing(prefix, token, limit));
     }
 
-    /** As {@link #list}, from the entry after this key on. */
+    /** Lists one level with metadata, starting after the key. */
     public List<StoredObject> listAfter(String prefix, String key, int limit) throws IOException {
         return list(listing(prefix, "", limit).parameter("start-after", key)).items();
     }

@@ -45,7 +45,7 @@ final class Connection {
     int status;
     InputStream body = InputStream.nullInputStream();
     private final Socket socket = new Socket();
-    /** Without an encoder, it replaces some bytes of a header in UTF-8 by question marks. */
+    /** Without an encoder, the HTTP library replaces some bytes of a UTF-8 header with question marks. */
     private final DefaultBHttpClientConnection http = new DefaultBHttpClientConnection(
             Http1Config.custom().setBufferSize(BUFFER_BYTES).setChunkSizeHint(BUFFER_BYTES / 2).build(), null,
             ISO_8859_1.newEncoder());

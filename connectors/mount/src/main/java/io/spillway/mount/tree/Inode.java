@@ -81,7 +81,7 @@ public record Inode(FileStatus status, String etag, Map<String, String> extra) {
         return new Inode(status, stored, extra);
     }
 
-    /** After a change of contents. */
+    /** Returns the attributes after a write, with the new size and times. */
     public Inode written(long size, Instant time) {
         return new Inode(new FileStatus(status.mode(), status.uid(), status.gid(), size, time, status.accessed(), time),
                 etag, extra);

@@ -121,7 +121,7 @@ public final class Tree {
                 }
             }
         } catch (ErrnoException _) {
-            // A key may be allowed to see single names only. Their lookups go on one by one.
+            // An access key may be limited to single names, which are then looked up one by one.
         }
     }
 

@@ -44,13 +44,13 @@ public final class S3Gateway implements AutoCloseable {
     }
 
     /**
-     * Starts to listen, also for the other site, IAM and STS.
+     * Starts listening for S3, site replication, IAM and STS requests.
      *
      * @param classes where writes and lifecycle rules send objects of a storage class
-     * @param observer is told of every request
-     * @param clock by which the age of signatures is judged
-     * @throws IOException if the address cannot be listened at; the message says why and what can be done
-     * @throws CertificateException if the files of the certificate cannot be used; the message names the file
+     * @param observer notified of every request
+     * @param clock used to check the age of signatures
+     * @throws IOException if the address cannot be bound; the message gives the cause and remedy
+     * @throws CertificateException if the certificate files are unusable; the message names the file
      */
     public static S3Gateway start(S3GatewayConfiguration configuration, ObjectStore store, AccessKeys keys,
             StorageClasses classes, SiteDoor site, IamApi iam, RequestObserver observer,
@@ -90,7 +90,7 @@ public final class S3Gateway implements AutoCloseable {
         return drafts;
     }
 
-    /** Where it listens, with the port that was taken. */
+    /** Returns the bound address, with the actual port. */
     public InetSocketAddress address() {
         return server.address();
     }
@@ -101,7 +101,7 @@ public final class S3Gateway implements AutoCloseable {
         return server.listen(address, frontend, observer);
     }
 
-    /** Takes no more requests, lets running ones end within {@code closeTimeout}, then closes what is left. */
+    /** Stops accepting requests, waits up to the close timeout for running ones, then closes all connections. */
     @Override
     public void close() {
         server.close();

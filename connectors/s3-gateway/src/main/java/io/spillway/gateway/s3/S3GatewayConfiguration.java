@@ -8,14 +8,14 @@ import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.gateway.s3.http.GatewayLimits;
 
 /**
- * Where the gateway listens and what it calls itself.
+ * The S3 gateway's settings.
  *
- * @param port 0 takes any free one
- * @param domain under which {@code BUCKET.domain} names a bucket; without it there is path style only
- * @param region that clients must sign for
- * @param tls the files of its certificate; without them it speaks plain HTTP
- * @param presignedV2 whether addresses that were presigned by Signature Version 2 are accepted
- * @param ownership of new buckets that ask for none
+ * @param port 0 picks a free port
+ * @param domain under which {@code BUCKET.domain} names a bucket; without it, only path-style requests work
+ * @param region the region that clients must sign for
+ * @param tls the certificate files; empty for plain HTTP
+ * @param presignedV2 whether Signature Version 2 presigned URLs are accepted
+ * @param ownership the default object ownership of new buckets
  * @param customerKeysOverHttp whether SSE-C is accepted without TLS
  */
 public record S3GatewayConfiguration(String host, int port, Optional<String> domain, String region,
@@ -30,7 +30,7 @@ public record S3GatewayConfiguration(String host, int port, Optional<String> dom
 
     public S3GatewayConfiguration {
         if (host.isEmpty()) {
-            throw new IllegalArgumentException("s3.address must name an address to listen at");
+            throw new IllegalArgumentException("s3.address must name an address to listen on");
         }
         if (port < 0 || port > 65_535) {
             throw new IllegalArgumentException("s3.address: the port must be 0 to 65535, not " + port);

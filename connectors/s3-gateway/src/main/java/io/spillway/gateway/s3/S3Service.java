@@ -67,11 +67,11 @@ import io.spillway.gateway.s3.tagging.Tagging;
 import io.spillway.gateway.s3.website.BucketWebsite;
 import io.spillway.gateway.s3.website.WebsiteEndpoint;
 
-/** Every request's way: verified, then routed, then carried out. */
+/** Verifies, routes and executes S3 requests. */
 final class S3Service implements GatewayServer.Operations {
-    /** Clients at their defaults give up on an answer after 30 to 60 seconds. */
+    /** By default, clients time out after 30 to 60 seconds. */
     private static final Duration ANSWER = Duration.ofSeconds(60);
-    /** Making an object of 5 GiB out of another, or of ten thousand parts. */
+    /** Allows for copying 5 GiB, or for assembling ten thousand parts. */
     private static final Duration ASSEMBLY = Duration.ofMinutes(10);
 
     private final RequestVerifier verifier;

@@ -1,8 +1,9 @@
 /**
- * The S3 API in front of the object store, written against {@code cluster-api} and, for lifecycle rules, {@code policies}. Packages by feature:
- * {@code http} moves bytes, {@code auth} verifies, {@code operation} routes, {@code bucket}, {@code object},
- * {@code listing}, {@code multipart}, {@code tagging}, {@code lock}, {@code lifecycle} and
- * {@code notification} carry out. Here is what starts them.
+ * The S3 API of the object store. {@code S3Gateway} starts the server, {@code S3Service} verifies, routes and executes
+ * each request, and {@code S3Operation} lists the supported operations.
+ *
+ * <p>The package {@code http} moves bytes, {@code auth} verifies signatures and {@code operation} routes; the others
+ * each implement a feature. The module builds on {@code cluster-api} and, for lifecycle rules, {@code policies}.
  */
 @NullMarked
 package io.spillway.gateway.s3;

@@ -117,7 +117,7 @@ class PresignedV2Test {
         assertThat(send("GET", "/bucket/key?" + signed("GET", "||", soon - 61, "/bucket/key"), "").body())
                 .contains("Request has expired");
         assertThat(send("DELETE", "/bucket/key?" + signed("DELETE", "||", soon, "/bucket/key"), "").body())
-                .contains("is for GET, HEAD and PUT");
+                .contains("supports GET, HEAD and PUT");
     }
 
     @Test

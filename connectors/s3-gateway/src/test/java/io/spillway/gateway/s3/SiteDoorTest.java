@@ -93,7 +93,7 @@ class SiteDoorTest {
             assertThat(connection.answer().status()).isEqualTo(200);
         }
         assertThat(observed).singleElement()
-                .satisfies(request -> assertThat(request.failure().orElseThrow().message()).contains("another site"));
+                .satisfies(request -> assertThat(request.failure().orElseThrow().message()).contains("peer site"));
     }
 
     @Test

@@ -67,7 +67,7 @@ final class Capabilities {
         }
     }
 
-    /** Not 501, which Swift clients retry. */
+    /** Uses status 400, because Swift clients retry a 501. */
     private static SwiftException missing(String feature) {
         return new SwiftException(400, feature + " is not supported; /info lists the features that are");
     }

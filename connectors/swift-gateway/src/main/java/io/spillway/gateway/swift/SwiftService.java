@@ -49,7 +49,7 @@ import io.spillway.gateway.swift.request.SwiftPath;
 public final class SwiftService implements Frontend {
     private static final Set<String> LOGIN = Set.of("/auth/v1.0", "/auth/v1.0/", "/auth/v1", "/auth/1.0", "/auth",
             "/auth/");
-    /** For requests that move no object data. */
+    /** This timeout applies to requests that transfer no object data. */
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final Settings settings;

@@ -104,7 +104,7 @@ public final class Bucket {
         }
     }
 
-    /** Whether the object's bytes are gone, as after a restore; then it is no copy of anything. */
+    /** Returns whether the object's data is lost, as after a restore, so that it does not count as copied. */
     public boolean isLost(ObjectStat object) throws ObjectStoreException {
         return !findLost(List.of(object)).isEmpty();
     }
@@ -158,7 +158,7 @@ public final class Bucket {
         return store.list(CONTEXT, name, new ListRequest(request.prefix(), "", afterKey, ListRequest.MAX_LIMIT));
     }
 
-    /** Counts the current objects under the prefix that a comparison has not met. */
+    /** Counts the current objects under the prefix that the source lacks. */
     public void countExtra(Tally compared) throws ObjectStoreException {
         long objects = -compared.get(Count.SHARED).objects();
         long bytes = -compared.get(Count.SHARED).bytes();

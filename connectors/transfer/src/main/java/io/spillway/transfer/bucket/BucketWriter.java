@@ -51,7 +51,7 @@ public final class BucketWriter {
     private final Instant created;
     private final Wait outside;
     private final Semaphore large = new Semaphore(LARGE_AT_ONCE, true);
-    /** Of objects whose source should not be opened long before it is read. */
+    /** Limits concurrent medium-sized objects, so that a source is not opened long before it is read. */
     private final Semaphore streams;
     /** The job's share of the store's write buffers. */
     private final Semaphore buffers;
@@ -158,7 +158,7 @@ public final class BucketWriter {
         store.tag(context, ref, tags);
     }
 
-    /** Never bypasses a retention that is in force here. */
+    /** Changes an object's lock, without ever bypassing an active retention. */
     public void lock(ObjectRef ref, ObjectLock.Change change) throws ObjectStoreException {
         store.lock(context, ref, change, ObjectLock.Bypass.NONE);
     }

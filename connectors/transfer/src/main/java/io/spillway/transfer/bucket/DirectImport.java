@@ -33,7 +33,7 @@ import io.spillway.transfer.TransferRequest;
  * reason, are stored locally as usual, and the policy's next run moves them.
  */
 public record DirectImport(TransferRequest request, Forecast forecast, BucketWriter writer, DirectTargets targets) {
-    /** Fewer files do not repay their partly filled packs and the backup. */
+    /** Fewer files do not justify partly filled packs and a metadata backup. */
     static final int MIN_OBJECTS = 1000;
 
     /** A new file. */

@@ -21,7 +21,7 @@ import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Effect;
 import io.spillway.transfer.Transfer.Notice;
 
-/** What the policies and locks in force would do with an object as soon as it has arrived. */
+/** Predicts what the active policies and locks would do with an object right after its import. */
 public record Forecast(List<PolicyVersion> policies, InstantSource clock, ImportLocks locks) {
     /** Whether any policy governs the bucket; otherwise an object's facts need not be fetched. */
     public boolean matters() {
@@ -48,7 +48,7 @@ public record Forecast(List<PolicyVersion> policies, InstantSource clock, Import
                 .anyMatch(version -> version.policy().retains() || !version.policy().folderDepths().isEmpty());
     }
 
-    /** About all that has been counted. */
+    /** Returns the notices about all objects counted so far. */
     public List<Notice> notices() {
         return Stream.concat(locks.notices().stream(), policies.stream().map(PolicyVersion::policy)
                 .filter(policy -> !policy.folderDepths().isEmpty() && !policy.name().startsWith(Policy.LIFECYCLE))

@@ -10,7 +10,7 @@ public final class FreeSpace {
     private static final long MAX_HEADROOM = 8L << 30;
     /** The volumes are measured once a second. */
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** What a file system block and the metadata add to an object. */
+    /** A file system block and the metadata add this many bytes to an object. */
     private static final long OVERHEAD = 4096;
 
     private final Tiering tiering;
@@ -45,7 +45,7 @@ public final class FreeSpace {
         return bytes + OVERHEAD <= available;
     }
 
-    /** To be followed by {@link #end}. */
+    /** Reserves space for a write. The caller must then call {@link #end}. */
     synchronized void begin(long bytes) throws TransferException.NoSpace {
         if (!fits(bytes)) {
             throw new TransferException.NoSpace(bytes);

@@ -97,7 +97,9 @@ public final class ImportLocks {
         }
     }
 
-    /** What it takes to lock a copy at least as firmly as its source. An import never weakens a lock. */
+    /**
+     * Returns the changes that make a copy's lock at least as strict as its source's. An import never weakens a lock.
+     */
     public List<Change> missing(ObjectLock wanted, ObjectLock has) {
         List<Change> changes = new ArrayList<>();
         Instant now = clock.instant();

@@ -28,7 +28,7 @@ public interface Tiering {
     /** Whether objects of the bucket are on their way to or from a target. */
     boolean hasOpenMoves(ContainerName bucket) throws ObjectStoreException;
 
-    /** The local disks, as of the last second. */
+    /** Returns the capacity of the local disks, at most a second old. */
     Capacity capacity();
 
     /** The alarm of a target, which may be why no space is freed. */
@@ -36,14 +36,14 @@ public interface Tiering {
 
     DirectTargets directTargets();
 
-    /** For one attempt of a job. */
+    /** Returns a lookup of lost objects, valid for one attempt of a job. */
     Losses losses() throws ObjectStoreException;
 
-    /** Knows the objects that are still listed, but whose bytes are gone. It reads only metadata. */
+    /** Finds objects that are still listed but whose data is lost. It reads only metadata. */
     interface Losses {
         Set<VersionId> among(ContainerName bucket, List<ObjectStat> objects) throws ObjectStoreException;
     }
 
-    /** In bytes of objects: an object with two copies counts once. */
+    /** Capacity in logical bytes: an object with two replicas counts once. */
     record Capacity(long total, long free) {}
 }

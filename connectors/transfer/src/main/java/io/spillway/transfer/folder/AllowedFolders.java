@@ -27,19 +27,19 @@ import io.spillway.transfer.TransferRequest.Folder;
  * @param own the data directory, volumes and folder targets, which are never allowed
  */
 public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplier<List<Path>> own) {
-    /** Where each configured folder and target led when it last answered. */
+    /** The last successfully resolved real path of each configured folder and target. */
     private static final Map<Path, Path> RESOLVED = new ConcurrentHashMap<>();
 
-    /** The number by which a command line and the leader make sure that they mean the same folder. */
+    /** Returns the inode, by which the CLI and the leader verify that they mean the same folder. */
     public static long inode(Path folder) throws IOException {
         return (long) Files.getAttribute(folder, "unix:ino");
     }
 
     /**
-     * Resolves a folder that a request names. Only a folder that is allowed is told to be missing, so that the API does not reveal
-     * what exists elsewhere.
+     * Resolves a folder that a request names. Only an allowed folder is reported as missing, so that the API does not
+     * reveal what exists elsewhere.
      *
-     * @param granted the inode that a local command line sees there; empty for other callers
+     * @param granted the inode that a local CLI sees there; empty for other callers
      */
     public Folder admit(String text, OptionalLong granted) throws Refused {
         if (!text.startsWith("/") || text.indexOf('\0') >= 0) {
@@ -96,7 +96,9 @@ public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplie
         }
     }
 
-    /** The problem of a job whose folder hangs. Never blocks, and notices a hang only if it is asked repeatedly. */
+    /**
+     * Returns an error message if the folder hangs. It never blocks, and must be called repeatedly to detect a hang.
+     */
     public static Optional<String> hang(Folder folder) {
         return FolderWatch.of(FileNames.path(folder.path())).look();
     }

@@ -103,7 +103,7 @@ public final class ExportedFile {
         return folder;
     }
 
-    /** It is the same at each attempt, so that a resumed job removes what a crash left. */
+    /** The temporary name is deterministic, so that a resumed job removes what a crash left. */
     String temporaryName() {
         if (temporaryName == null) {
             temporaryName = ".spillway-" + UUID.nameUUIDFromBytes(FileNames.name(path).getBytes(UTF_8));
@@ -112,9 +112,9 @@ public final class ExportedFile {
     }
 
     /**
-     * What is at its place now. Something behind a symbolic link is not.
+     * Returns the status of the existing file, ignoring one behind a symbolic link.
      *
-     * @param realFolders remembers which folders exist without a link in their path
+     * @param realFolders caches which folders exist without a link in their path
      */
     Optional<FileStatus> existing(Map<Path, Boolean> realFolders) throws IOException {
         try {
@@ -146,7 +146,7 @@ public final class ExportedFile {
                 : Optional.of("mode");
     }
 
-    /** File systems keep times in steps of their own. */
+    /** Compares modification times, allowing for the file system's timestamp resolution. */
     private boolean hasTime(FileStatus file) {
         if (file.modified().equals(modified)) {
             return true;
@@ -231,7 +231,7 @@ public final class ExportedFile {
         return false;
     }
 
-    /** Only those of the user namespace: others can grant privileges. */
+    /** Sets only extended attributes of the user namespace, since others can grant privileges. */
     private void setExtended(Path file) {
         extended.forEach((name, value) -> {
             try {

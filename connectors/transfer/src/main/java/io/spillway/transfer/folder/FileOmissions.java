@@ -40,7 +40,7 @@ record FileOmissions(FolderWalk.Entry.Found entry) implements Transfer.Item {
                             Collectors.joining(", ")))
                     .forEach((kind, attributes) -> tally.report(kind, name(), attributes));
         } catch (NoSuchFileException _) {
-            // What has been deleted lacks nothing in the copy.
+            // The file was deleted, so there is nothing to report.
         } catch (IOException e) {
             tally.report(Kind.WITHHELD, name(), "ACL and extended attributes: " + Posix.reason(e));
         }

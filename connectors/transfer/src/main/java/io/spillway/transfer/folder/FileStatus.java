@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What {@code stat} tells of a file.
+ * The result of {@code stat}.
  *
  * @param mode type and permissions, as in {@code st_mode}
  */
@@ -25,7 +25,7 @@ public record FileStatus(int mode, int uid, int gid, long size, Instant modified
         this(mode, uid, gid, size, modified, accessed, changed, 1);
     }
 
-    /** Of the entry itself, also if it is a symbolic link. */
+    /** Reads a file's status without following a symbolic link. */
     static FileStatus of(Path path) throws IOException {
         return read(path, LinkOption.NOFOLLOW_LINKS);
     }

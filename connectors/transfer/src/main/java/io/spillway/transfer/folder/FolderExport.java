@@ -40,7 +40,7 @@ import io.spillway.transfer.folder.ExportWriter.Destination;
 
 /** Copies the current objects of a bucket into a folder, with their times, modes and owners. Deletes nothing there. */
 public final class FolderExport implements Transfer {
-    /** Below this, a write that failed is taken for a full disk. */
+    /** With less free space than this, a failed write is attributed to a full disk. */
     private static final long NEARLY_FULL = 1 << 20;
     private static final int BATCH_FILES = 256;
 
@@ -102,7 +102,7 @@ public final class FolderExport implements Transfer {
         }
         Items objects = new Items() {
             private final Deque<Item> page = new ArrayDeque<>();
-            // The object whose key is the prefix itself stands for the export's folder, and is passed over.
+            // The object whose key is the prefix represents the export's folder, and is skipped.
             private Optional<String> next = Optional.of(request.prefix() + after);
 
             @Override
@@ -161,10 +161,10 @@ public final class FolderExport implements Transfer {
                 wanted.forEach((object, file) -> object.written = Optional.ofNullable(owned.get(object))
                         .map(hasOwner -> new Written(file.type(), object.bytes(), hasOwner)));
             } catch (IOException _) {
-                // A file may have its name without being durable, so each is written again alone.
+                // A file may be renamed but not durable, so each is rewritten individually.
                 wanted.keySet().forEach(object -> object.inDoubt = true);
             } catch (ObjectStoreException.Damaged _) {
-                // The single reads tell which object has a damaged row.
+                // The individual reads will identify the object with the damaged row.
             }
             lookUp();
         }
@@ -184,7 +184,7 @@ public final class FolderExport implements Transfer {
                     try (content) {
                         owned.put(object, writer.write(file, content, throttle));
                     } catch (IOException | ObjectStoreException _) {
-                        // The object is tried again alone, which reports the cause.
+                        // The object is retried individually, which reports the cause.
                     }
                 }));
                 return owned;
@@ -204,7 +204,7 @@ public final class FolderExport implements Transfer {
         private final Destination destination;
         /** Shared by the members of a batch. */
         private Map<Path, Boolean> realFolders = Map.of();
-        /** Present if its batch has written it. */
+        /** The result, if the batch has already written this file. */
         private Optional<Written> written = Optional.empty();
         private boolean inDoubt;
 
@@ -222,7 +222,7 @@ public final class FolderExport implements Transfer {
             return manifest ? Long.MAX_VALUE : listed.size();
         }
 
-        /** Empty if there is nothing to write, or something to report. */
+        /** Returns the file to export, or empty if it is unchanged or has a problem to report. */
         Optional<ExportedFile> fileToWrite() throws ObjectStoreException {
             ExportedFile file = file(listed);
             try {
@@ -271,7 +271,9 @@ public final class FolderExport implements Transfer {
             return destination.own().stream().anyMatch(file.path()::startsWith);
         }
 
-        /** What copying has to do; empty if the object is left out, which the tally then lists. */
+        /**
+         * Returns the work that exporting the object requires, or empty if it is skipped, which the tally then records.
+         */
         private Optional<Count> examine(ObjectStat object, ExportedFile file, Tally tally) throws IOException {
             tally.add(Count.TOTAL, object.size());
             if (isForbidden(file)) {
@@ -451,7 +453,10 @@ public final class FolderExport implements Transfer {
             tally.add(Count.DIFFERENT, object.size());
         }
 
-        /** A folder gets its time and mode only now: writing into it changes the one, and the other may forbid writing. */
+        /**
+         * Sets a folder's time and mode after the copy, because writing into it changes the time and the mode may
+         * forbid writing.
+         */
         private Optional<FileStatus> settled(ExportedFile file, Tally tally) throws IOException {
             // A folder's attributes are set through its path, so the path is checked for symbolic links again.
             Optional<FileStatus> existing = file

@@ -51,12 +51,12 @@ import io.spillway.transfer.folder.FolderWalk.Entry;
 
 /** Copies a folder into a bucket. Each object gets its file's modification time as its last-modified time. */
 public final class FolderImport implements Transfer {
-    /** A file that changes during so many reads in a row is in use. */
+    /** A file that changes during this many consecutive reads is reported as unstable. */
     private static final int ATTEMPTS = 3;
     /** Read and search for group and others. A folder that denies more of these than the root is kept, or an export would open it. */
     private static final int SHARED = 0055;
     private static final int READ_BY_ALL = 0444;
-    /** A worker reads the files of a batch in turn, so larger batches would leave a share's round trips uncovered. */
+    /** A worker reads a batch's files sequentially, so larger batches would not hide a share's latency. */
     private static final int BATCH_FILES = 128;
 
     private final TransferRequest request;
@@ -145,7 +145,7 @@ public final class FolderImport implements Transfer {
         return direct.announce(plan);
     }
 
-    /** A share that went away is no reason to list each of its files as a failure. */
+    /** Fails the attempt if the share is unmounted, instead of reporting each file as a failure. */
     private void requireMounted() throws TransferException {
         Path _ = allowed.open(folder);
     }
@@ -196,7 +196,7 @@ public final class FolderImport implements Transfer {
         return file.modified().isBefore(Instant.EPOCH) ? Instant.EPOCH : file.modified().truncatedTo(ChronoUnit.MILLIS);
     }
 
-    /** Folders and links have none, because every walk reads them. */
+    /** Returns a file's last read time. Folders and links have none, because every walk reads them. */
     private Optional<Instant> lastRead(FileStatus file) {
         Instant now = forecast.clock().instant();
         Instant read = file.accessed().isAfter(now) ? now : file.accessed();
@@ -223,7 +223,7 @@ public final class FolderImport implements Transfer {
             return files.stream().filter(file -> !existing.contains(file.key)).toList();
         }
 
-        /** Files in packs weigh on their uploads instead. */
+        /** Files in packs count toward their upload's weight instead. */
         @Override
         public int weight() {
             return Math.max(1, super.weight() - (int) files.stream().filter(file -> file.upload.isPresent()).count());
@@ -277,7 +277,7 @@ public final class FolderImport implements Transfer {
         private Optional<ObjectStat> object = Optional.empty();
         private boolean lost;
         private Instant knownRead = Instant.EPOCH;
-        /** Whether its batch has committed it. */
+        /** Whether the batch has committed this file. */
         private boolean stored;
         private Optional<PacksAhead.Upload> upload = Optional.empty();
 
@@ -308,7 +308,7 @@ public final class FolderImport implements Transfer {
         @Override
         public void plan(Tally tally) throws ObjectStoreException {
             FileStatus file = entry.status();
-            // The question costs a round trip. If an ACL denies what the mode allows, the copy reports it.
+            // The access check costs a round trip. If an ACL denies what the mode allows, the copy reports it.
             if (file.type() == FileStatus.FILE && (file.mode() & READ_BY_ALL) != READ_BY_ALL
                     && !Files.isReadable(entry.path())) {
                 tally.report(Kind.UNREADABLE, name(), "Permission denied");
@@ -379,7 +379,7 @@ public final class FolderImport implements Transfer {
                 write.add(batch, putRequest(file, source), history(file), source);
             } catch (IOException | ObjectStoreException.PreconditionFailed | ObjectStoreException.NoSuchKey
                     | ObjectStoreException.RetentionTooLong _) {
-                // The file is tried again alone, which reports the cause.
+                // The file is retried individually, which reports the cause.
             }
         }
 

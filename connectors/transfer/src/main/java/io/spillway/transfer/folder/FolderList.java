@@ -26,7 +26,7 @@ public record FolderList(Path file) {
         }
     }
 
-    /** With the configured folders. An unreadable file allows nothing more. */
+    /** Returns the configured folders plus those in this file. An unreadable file adds none. */
     public List<Path> with(List<Path> configured) {
         try {
             return Stream.concat(configured.stream(), read().stream()).distinct().toList();

@@ -45,7 +45,7 @@ final class FolderWalk {
     private final Excludes excludes;
     private final Set<Path> own;
     private final int batch;
-    /** What is still to come, in the order of the walk. */
+    /** The remaining steps, in walk order. */
     private final Deque<Step> steps = new ArrayDeque<>();
 
     private sealed interface Step permits Visit, Level {}
@@ -148,7 +148,7 @@ final class FolderWalk {
         steps.push(visit);
     }
 
-    /** One name of a folder. */
+    /** Visits one entry of a folder. */
     private final class Visit implements Step {
         private final Path folder;
         private final String segment;
@@ -170,8 +170,8 @@ final class FolderWalk {
         }
 
         /**
-         * A failure is not kept. The caller tells a deleted file from an unmounted share when it gets the entry, and by
-         * then the share could be back.
+         * Examines an entry early, and postpones it on failure. The caller distinguishes a deleted file from an
+         * unmounted share when it gets the entry, and by then the share could be back.
          */
         void examineAhead(BooleanSupplier mayReadName) {
             try {
@@ -222,7 +222,7 @@ final class FolderWalk {
                 : new Entry.LeftOut(name, Kind.UNREADABLE, Posix.reason(e));
     }
 
-    /** One open folder. No file descriptor is held between batches. */
+    /** Iterates over one folder, holding no file descriptor between batches. */
     private final class Level implements Step {
         private final Path folder;
         private final String prefix;
@@ -244,7 +244,7 @@ final class FolderWalk {
             names = read(mayReadName);
         }
 
-        /** The smallest names that are still to come. */
+        /** Reads the next batch of names in sorted order. */
         private Iterator<String> read(BooleanSupplier mayReadName) throws IOException {
             List<String> smallest = new ArrayList<>();
             String ceiling = "";

@@ -13,13 +13,16 @@ import java.util.stream.Stream;
  */
 public record ForeignEntry(String name, int type) {
     public static final String RCLONE_LINK = ".rclonelink";
-    /** Of Hadoop and S3Fox; s3fs reads it too. */
+    /** The folder marker suffix of Hadoop and S3Fox; s3fs reads it too. */
     public static final String FOLDER_SUFFIX = "_$folder$";
-    /** Of s3fs, Swift and Nextcloud. */
+    /** The content types by which s3fs, Swift and Nextcloud mark folders. */
     private static final Pattern FOLDER_TYPE = Pattern
             .compile("(?i)(application/(x-)?directory|text/directory|httpd/unix-directory) *(;.*)?");
 
-    /** Empty for a file, and for a folder or link as Spillway stores it. */
+    /**
+     * Recognises a folder or link that another tool stored. Returns empty for a file, and for Spillway's own folders
+     * and links.
+     */
     public static Optional<ForeignEntry> of(String key, long size, Map<String, String> headers,
             Map<String, String> metadata) {
         if (key.endsWith("/") || (size > 0 && !key.endsWith(RCLONE_LINK))) {

@@ -26,7 +26,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * targets as bytes, extended attributes of all namespaces, and exact times before 1970.
  */
 final class Posix {
-    /** The same on x86-64 and AArch64. */
+    /** These values are the same on x86-64 and AArch64. */
     private static final int O_NONBLOCK = 0x800;
     private static final int O_NOATIME = 0x40000;
     private static final int O_CLOEXEC = 0x80000;

@@ -29,7 +29,7 @@ public final class StoredAttributes {
 
     private StoredAttributes() {}
 
-    /** By their full names. A malformed one counts as absent. */
+    /** Returns the attributes by full name, skipping malformed ones. */
     public static SortedMap<String, byte[]> read(Map<String, String> metadata) {
         SortedMap<String, byte[]> all = new TreeMap<>();
         if (metadata.containsKey(S3FS)) {

@@ -13,7 +13,7 @@ import java.util.Optional;
 final class TimeNotation {
     private static final int BILLION = 1_000_000_000;
     private static final int NANO_DIGITS = 9;
-    /** Its nanoseconds fit a long. */
+    /** Times before this second fit a long in nanoseconds. */
     private static final long MAX_USUAL_SECOND = 9L * BILLION;
     private static final String ISO_SHAPE = "0000-00-00T00:00:00";
 

@@ -9,12 +9,15 @@ import io.spillway.policy.Policy;
 import io.spillway.policy.Rule;
 import io.spillway.transfer.Tally;
 
-/** Runs a bucket's policy while a large import copies, so that the line to the target works meanwhile. */
+/** Runs a bucket's policy during a large import, so that uploads to the target overlap the copy. */
 final class EarlyRuns {
     /** Each run ends in partly filled packs and a backup, so it should find enough for many full ones. */
     static final long MIN_BYTES = 1L << 30;
     static final long MIN_OBJECTS = 100_000;
-    /** Runs are kept in their policy's history. Their distance grows to a quarter of the time so far, up to this. */
+    /**
+     * Runs fill their policy's history, so the interval between them grows to a quarter of the elapsed time, up to
+     * this.
+     */
     private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
 
     private final Consumer<String> run;
@@ -29,7 +32,7 @@ final class EarlyRuns {
                 .distinct().toList();
     }
 
-    /** An early run must delete and lock nothing before its time, and must not judge a folder that is half there. */
+    /** An early run must not delete or lock anything prematurely, or evaluate a partly imported folder. */
     static boolean suits(Policy policy) {
         return !policy.name().startsWith(Policy.LIFECYCLE) && !policy.retains() && !policy.needsFullScans()
                 && policy.rules().stream().noneMatch(rule -> rule.then() instanceof Rule.Action.Expire);

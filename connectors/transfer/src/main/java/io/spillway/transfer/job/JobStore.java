@@ -79,7 +79,10 @@ public final class JobStore {
         CREDENTIALS.in(texts).put(id, List.copyOf(credentials.entrySet()));
     }
 
-    /** Empty if there are none, or if the master key does not open them, as after a restore. */
+    /**
+     * Returns a job's credentials; the map is empty if there are none or the master key cannot decrypt them, as after a
+     * restore.
+     */
     Map<String, String> credentials(String id) {
         return CREDENTIALS.in(texts).find(id).orElse(List.of()).stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));

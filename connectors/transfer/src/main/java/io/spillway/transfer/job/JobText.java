@@ -41,7 +41,7 @@ final class JobText {
         return RowLayout.TRANSFER.notation().join(List.of(words));
     }
 
-    /** One line. */
+    /** The decoded words of one line. */
     record Words(List<String> all) {
         static Words of(String line) {
             return new Words(RowLayout.TRANSFER.notation().split(line));

@@ -33,12 +33,12 @@ final class OrderedPool implements AutoCloseable {
     private final Optional<PoolSizer> sizer;
     private final Step step;
     private final Deque<Pending> pending = new ArrayDeque<>();
-    /** Items behind a failure do not start. Those before it do, so the checkpoint reaches the failure. */
+    /** Items after a failure do not start. Earlier ones do, so the checkpoint reaches the failure. */
     private final AtomicLong firstFailure = new AtomicLong(Long.MAX_VALUE);
     private long submitted;
     private int weight;
 
-    /** What a phase does with an item. */
+    /** Processes one item in a phase of a transfer. */
     interface Step {
         void apply(Item item, Tally tally) throws TransferException, ObjectStoreException;
     }

@@ -18,7 +18,7 @@ import io.spillway.transfer.Transfer.Notice;
 import io.spillway.transfer.TransferRequest;
 
 /**
- * An import or export and how far it is.
+ * An import or export job and its progress.
  *
  * <pre>
  * PLANNING -> READY -> RUNNING -> DONE | FAILED | CANCELLED
@@ -32,7 +32,7 @@ import io.spillway.transfer.TransferRequest;
  */
 public record TransferJob(String id, TransferRequest request, Instant begun, JobState state, long rate,
         Progress progress, Optional<String> problem, Optional<Instant> ended) implements StoredJob<TransferJob> {
-    /** What an estimate assumes until the job has measured its own speed. */
+    /** The bytes per second that estimates assume until the job has measured its speed. */
     public static final long ASSUMED_BYTES = 100_000_000;
     private static final long ASSUMED_FILES = 1000;
     private static final long ASSUMED_S3_OBJECTS = 200;
@@ -60,11 +60,11 @@ public record TransferJob(String id, TransferRequest request, Instant begun, Job
     }
 
     /**
-     * A checkpoint. Its tallies are never changed.
+     * A checkpoint with immutable tallies.
      *
      * @param cursor all items of the phase up to this name are done
-     * @param copying how long the job has copied, without pauses and waits
-     * @param underWay bytes that were copied behind the cursor; not stored
+     * @param copying the time spent copying, without pauses and waits
+     * @param underWay bytes copied for items after the cursor; not stored
      */
     public record Progress(Phase phase, String cursor, Survey survey, Map<Phase, Tally> tallies, Duration copying,
             long underWay) {
@@ -92,7 +92,7 @@ public record TransferJob(String id, TransferRequest request, Instant begun, Job
         }
     }
 
-    /** What the plan found to copy. */
+    /** Returns the amount of new and changed data that the plan found. */
     public Amount toCopy() {
         Tally plan = progress.of(Phase.PLAN);
         return plan.get(Count.NEW).plus(plan.get(Count.CHANGED));

@@ -30,9 +30,9 @@ import io.spillway.transfer.job.TransferJob.Progress;
 /** Imports and exports. A pause gives up the objects that are being copied; they begin again when the job is resumed. */
 public final class TransferJobs extends JobRunner<TransferJob> {
     private static final int HISTORY = 20;
-    /** Jobs that plan at a time, and jobs that copy. More would only share the same disks. */
+    /** The limit applies separately to planning and copying jobs. More would only share the same disks. */
     private static final int MAX_RUNNING = 2;
-    /** With those that hang. Each may hold a quarter of the store's buffers, and the last quarter is the clients'. */
+    /** This limit includes hung jobs. Each may hold a quarter of the store's buffers, leaving a quarter for clients. */
     private static final int MAX_COPYING = 3;
     private static final Duration SLOT_POLL = Duration.ofSeconds(1);
 
@@ -40,9 +40,9 @@ public final class TransferJobs extends JobRunner<TransferJob> {
     private final Transfers transfers;
     private final BiConsumer<String, Optional<String>> alarms;
     private final RandomGenerator random;
-    /** Runs between two attempts. They hold no buffers, so they leave their slots to others. */
+    /** The runs that are between attempts. They hold no buffers, so they give up their slots. */
     private final Set<JobRun<TransferJob>> idle = ConcurrentHashMap.newKeySet();
-    /** By whether they were exported. */
+    /** The totals copied, keyed by true for exports and false for imports. */
     private final Map<Boolean, Amount> copied = new ConcurrentHashMap<>();
 
     /** @param alarms raises the alarm of a subject, or clears it if there is no message */
@@ -55,18 +55,18 @@ public final class TransferJobs extends JobRunner<TransferJob> {
         this.random = random;
     }
 
-    /** What a job lists by name: the plan's findings until it has begun to copy, then those of the copy and the comparison. */
+    /** Returns the plan's findings until the job starts copying, then those of the copy and the comparison. */
     public List<Finding> findings(String id) throws JobRefusedException {
         TransferJob job = stored(id);
         return job.reported().stream().flatMap(phase -> store.findings(job, phase).stream()).toList();
     }
 
-    /** What imports have copied on this node since its start. */
+    /** Returns the amount imported on this node since it started. */
     public Amount imported() {
         return copied.getOrDefault(false, Amount.NONE);
     }
 
-    /** What exports have copied on this node since its start. */
+    /** Returns the amount exported on this node since it started. */
     public Amount exported() {
         return copied.getOrDefault(true, Amount.NONE);
     }
@@ -148,7 +148,7 @@ public final class TransferJobs extends JobRunner<TransferJob> {
         return row;
     }
 
-    /** The job goes last, so that a crash leaves nothing without an owner. */
+    /** The job's row is deleted last, so that a crash leaves no orphaned rows. */
     @Override
     protected void remove(String id) throws ObjectStoreException {
         store.remove(id);

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /** Takes one import or export through its plan, or through its copy and comparison. */
 final class TransferRun {
-    /** What a restart repeats at most, apart from the files that were being copied. */
+    /** Bounds the work that a restart repeats, apart from files in flight. */
     private static final Duration CHECKPOINT_EVERY = Duration.ofSeconds(2);
     private static final Duration PUBLISH_EVERY = Duration.ofMillis(200);
     private static final Duration SPACE_POLL = Duration.ofSeconds(1);
@@ -77,7 +77,7 @@ final class TransferRun {
         this.attemptBegun = ticker.nanos();
     }
 
-    /** @param idle told when the attempt has stopped copying, and only waits */
+    /** @param idle called when the attempt stops copying to wait for space */
     void attempt(Runnable idle) throws TransferException, ObjectStoreException, InterruptedException {
         // A job that was planned on nearly full disks leaves clients more as space is freed.
         progress = progress.with(progress.survey().leaving(FreeSpace.headroom(transfers.tiering().capacity())));
@@ -155,7 +155,7 @@ final class TransferRun {
         }
     }
 
-    /** The time counts for the source or the folder, except where the bucket is read or written. */
+    /** Copies an item. Its time is attributed to the external side, except while the bucket is read or written. */
     private void copy(Item item, Tally tally) throws TransferException, ObjectStoreException {
         try (var _ = meter(job).begin(Work.Point.COPY); var _ = Work.waitFor(job.request().outside())) {
             item.copy(tally);
@@ -170,7 +170,7 @@ final class TransferRun {
                         job.request().bucket().value(), job.id()));
     }
 
-    /** Takes the items of the current phase from the cursor to the end. */
+    /** Processes the current phase's items from the cursor to the end. */
     private void pass(Transfer transfer, OrderedPool.Step step)
             throws TransferException, ObjectStoreException, InterruptedException {
         Transfer.Items items = progress.phase() == Phase.COPY
@@ -276,7 +276,7 @@ final class TransferRun {
         unsaved.clear();
     }
 
-    /** Lets what has arrived flow on to its target, until the next object fits. */
+    /** Waits for tiering to free enough space for the next object. */
     private void awaitSpace(FreeSpace space, long bytes) throws ObjectStoreException, InterruptedException {
         SpaceRequest request = new SpaceRequest();
         long mostFree = transfers.tiering().capacity().free();

@@ -60,7 +60,7 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
         };
     }
 
-    /** The most items that a transfer handles at a time. */
+    /** Returns the maximum number of items that a transfer handles concurrently. */
     int threads(Transfer transfer) {
         return transfer instanceof S3Import ? Math.max(threads, S3Import.WORKERS) : threads;
     }

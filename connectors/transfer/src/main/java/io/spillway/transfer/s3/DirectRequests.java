@@ -43,7 +43,7 @@ import software.amazon.awssdk.utils.http.SdkHttpUtils;
  */
 final class DirectRequests implements ExecutionInterceptor {
     private static final Pattern REGION = Pattern.compile("/\\d{8}/([^/]+)/s3/aws4_request");
-    /** Empty and dot segments, which something on the way may normalise. */
+    /** Matches keys with empty or dot segments, which an intermediary may normalise. */
     private static final Pattern ODD_KEY = Pattern.compile("(^|/)\\.{0,2}(/|$)");
     private static final Pattern NO_TAGS = Pattern.compile("<TagSet(/|></TagSet)></Tagging>");
     /** Far more than 50 of the longest tags. */
@@ -90,7 +90,7 @@ final class DirectRequests implements ExecutionInterceptor {
         context.httpResponse().firstMatchingHeader("Server").ifPresent(name -> server = name);
     }
 
-    /** How the service named itself in its last answer to the SDK. */
+    /** Returns the Server header of the last response to the SDK. */
     String server() {
         return server;
     }
@@ -191,7 +191,7 @@ final class DirectRequests implements ExecutionInterceptor {
             Lane.answered(status);
             answer.responseBody().ifPresent(AbortableInputStream::abort);
             if (status != 404 && status != 412 && status != 429 && status != 503) {
-                // What may fail every time is not sent twice, until the next listing.
+                // This failure may be permanent, so only the SDK is used until the next listing.
                 route = null;
             }
             return Optional.empty();

@@ -93,7 +93,7 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
         return match.copy(index).isPresent() ? stat(match.copy(index).get()) : Optional.empty();
     }
 
-    /** Oldest first. */
+    /** Returns the source's versions, oldest first. */
     private List<SourceVersion> versions() {
         return listed.versions();
     }
@@ -151,7 +151,7 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
         }
     }
 
-    /** Plans what a listing does not tell. */
+    /** Adds to the plan what the listing lacks, using a HEAD request if necessary. */
     private void inspect(int index, boolean copied, VersionMatch match, Tally tally)
             throws TransferException, ObjectStoreException, ObjectFailure {
         SourceVersion version = versions().get(index);

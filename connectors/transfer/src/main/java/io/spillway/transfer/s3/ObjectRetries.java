@@ -10,12 +10,15 @@ import io.spillway.transfer.TransferException;
 import io.spillway.transfer.s3.VersionPages.Api;
 import software.amazon.awssdk.core.exception.SdkException;
 
-/** Tells a damaged object, which the import names and leaves out, from an outage, which it waits for. MinIO answers 503 for both. */
+/**
+ * Distinguishes a damaged object, which the import reports and skips, from an outage, which it waits out. MinIO returns
+ * 503 for both.
+ */
 final class ObjectRetries {
     /** How often a request for one object is made, each time with the SDK's retries, while the source serves others. */
     private static final int ROUNDS = 3;
     private static final Duration ROUND_PAUSE = Duration.ofMillis(500);
-    /** If so many objects from across a page of the listing all fail, the source is down. */
+    /** If this many objects from across a listing page all fail, the source is down. */
     private static final int WITNESSES = 4;
 
     private final S3Source source;

@@ -34,7 +34,7 @@ final class S3Failures {
         }
     }
 
-    /** The error code, or else the HTTP status; empty if no answer came. */
+    /** Returns the error code, or else the HTTP status; empty if there was no response. */
     static String code(SdkException e) {
         return e instanceof AwsServiceException answer
                 ? Optional.ofNullable(answer.awsErrorDetails()).map(details -> details.errorCode())

@@ -23,7 +23,7 @@ import io.spillway.transfer.s3.S3Failures.ObjectFailure;
 
 /** Copies a bucket of another S3 service with all its versions. One item is one key, since its versions must arrive in order. */
 public final class S3Import implements Transfer {
-    /** Only a ceiling: the workers wait for the source's lanes. */
+    /** The worker count is only an upper bound, since workers wait for the source's lanes. */
     public static final int WORKERS = SourceLine.MAX_REQUESTS;
     /** The versions of a key are listed newest first and copied oldest first, so all are in memory: about 15 MB at this limit. */
     static final int MAX_VERSIONS = 50_000;
@@ -64,7 +64,7 @@ public final class S3Import implements Transfer {
                 var _ = source.tags(sample.get());
             }
         } catch (ObjectFailure _) {
-            // It is reported when its turn comes.
+            // The failure is reported when that object is processed.
         }
     }
 
@@ -99,7 +99,7 @@ public final class S3Import implements Transfer {
                         + " nor are version IDs and storage classes.",
                 false));
         notices.add(new Notice(
-                "S3 does not tell when an object was last read, so object.idle counts from its last change.", false));
+                "S3 does not report when an object was last read, so object.idle counts from its last change.", false));
         return notices;
     }
 

@@ -64,7 +64,7 @@ public final class S3Source implements AutoCloseable {
     /** Stands for the credentials of a public source, so that credentials that were lost are not mistaken for none. */
     public static final Map<String, String> ANONYMOUS = Map.of("anonymous", "true");
 
-    /** For two full lanes, for the ranges that readers wait for, and for the listing. */
+    /** The connection pool covers two full lanes, the ranges that readers wait for, and the listing. */
     private static final int CONNECTIONS = 2 * SourceLine.MAX_REQUESTS + 16;
     private static final Duration CONNECT = Duration.ofSeconds(10);
     private static final Duration SILENCE = Duration.ofSeconds(60);
@@ -199,7 +199,7 @@ public final class S3Source implements AutoCloseable {
                 where.prefix(), afterKey, VersionPages.FULL_PAGE);
     }
 
-    /** Everything about a version but its bytes. */
+    /** Fetches a version's metadata. */
     SourceHeaders head(SourceVersion version) throws TransferException, ObjectFailure {
         return line.ask(() -> call(() -> head(version, null)));
     }
@@ -217,13 +217,13 @@ public final class S3Source implements AutoCloseable {
                         .key(version.key()).versionId(version.id().orElse(null)).partNumber(part)).sdkHttpResponse()));
     }
 
-    /** Empty if the key may not read them. */
+    /** Fetches a version's tags; returns empty if the access key may not read them. */
     Optional<Tags> tags(SourceVersion version) throws TransferException, ObjectFailure {
         return line.ask(() -> call(
                 () -> (refusesTags ? Optional.<Tags>empty() : direct.tags(version)).or(() -> readTags(version))));
     }
 
-    /** The tags that the key may read. It asks only if the answer to a GET or HEAD leaves them open. */
+    /** Returns the readable tags, with a request only if the headers do not rule tags out. */
     Tags tags(SourceVersion version, SourceHeaders headers) throws TransferException, ObjectFailure {
         return countsTags() && headers.showsNoTags() ? Tags.NONE : tags(version).orElse(Tags.NONE);
     }
@@ -293,7 +293,7 @@ public final class S3Source implements AutoCloseable {
         return !futile.get() && sum.get() == version.size() ? sizes : List.of();
     }
 
-    /** Negative if the source does not tell it. */
+    /** Returns a part's size, or a negative number if the source does not report it. */
     private long partSize(SourceVersion version, int part) throws TransferException, ObjectFailure {
         try {
             long size = retries.send(() -> head(version, part)).length();

@@ -35,15 +35,19 @@ final class SourceBody implements ObjectSource, AutoCloseable {
     private final SourceHeaders headers;
     /** The store computes these anyway, and refuses the write if one differs. */
     private final Map<ChecksumAlgorithm, byte[]> byStore = new EnumMap<>(ChecksumAlgorithm.class);
-    /** One that holds verifies the bytes. */
+    /** The candidate checksums. One match verifies the bytes. */
     private final List<Claim> claims = new ArrayList<>();
-    /** Of the bytes, if they may have to be compared with a second download. */
+    /** A digest of the bytes, if they may have to be compared with a second download. */
     private final Optional<PartsDigest> fingerprint;
     private final byte[] block;
     private boolean ended;
     private boolean verified;
 
-    /** @param refusal why the bytes are refused if no claim holds; empty if this one may be wrong for good bytes */
+    /**
+     * An expected checksum.
+     *
+     * @param refusal the error if no checksum matches; empty if this one may differ even for intact bytes
+     */
     private record Claim(PartsDigest digest, String hex, Optional<String> refusal) {}
 
     /** Carries a failure through the store, which passes on an {@link IOException} unchanged. */
@@ -127,7 +131,7 @@ final class SourceBody implements ObjectSource, AutoCloseable {
         return isComposite() ? Set.of() : headers.checksums().keySet();
     }
 
-    /** What stands in for a verification. */
+    /** Describes the weaker check that was made when verification was impossible. */
     String evidence() {
         return fingerprint.isPresent() ? "two downloads were equal" : "only its length was checked";
     }
@@ -136,7 +140,7 @@ final class SourceBody implements ObjectSource, AutoCloseable {
         return headers;
     }
 
-    /** After the write: whether the bytes matched the ETag or a checksum. */
+    /** Returns whether the bytes matched the ETag or a checksum; it is valid only after the write. */
     boolean isVerified() {
         return verified;
     }

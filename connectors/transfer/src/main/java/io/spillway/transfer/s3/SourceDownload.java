@@ -19,11 +19,14 @@ import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
-/** Downloads a version: a large one in concurrent ranges, others in one request. What breaks off or straggles continues at its offset. */
+/**
+ * Downloads a version: a large one in concurrent ranges, others in one request. A broken or stalled download resumes at
+ * its offset.
+ */
 final class SourceDownload implements AutoCloseable {
-    /** Smaller objects fill the line by their number, and save the HEAD. */
+    /** Smaller objects saturate the network through concurrency alone, and so skip the HEAD. */
     private static final long RANGES_ABOVE = 2L * Window.MAX_RANGE;
-    /** In a row without a byte between them. */
+    /** The limit on consecutive attempts without progress. */
     private static final int ATTEMPTS = 3;
     private static final Executor SOON = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS,
             Thread::startVirtualThread);
@@ -59,7 +62,10 @@ final class SourceDownload implements AutoCloseable {
         watch(admitted);
     }
 
-    /** A second download in the turn of the first. To wait for a turn of its own, with a write buffer in hand, could deadlock. */
+    /**
+     * Starts a second download in the first one's slot. Waiting for another slot while holding a write buffer could
+     * deadlock.
+     */
     SourceDownload(SourceDownload first) throws TransferException, ObjectFailure {
         source = first.source;
         version = first.version;
@@ -113,7 +119,7 @@ final class SourceDownload implements AutoCloseable {
                 if (read >= 0 || offset >= version.size()) {
                     return read;
                 }
-                trouble = "the answer ended early";
+                trouble = "the response ended early";
             } catch (SourceBody.Failed e) {
                 throw e.unwrap();
             } catch (IOException e) {
@@ -157,7 +163,7 @@ final class SourceDownload implements AutoCloseable {
         return new Answer(answer, length);
     }
 
-    /** Keeps its connection if it was read to its end, and otherwise does not download the rest. */
+    /** A response body that reuses its connection if fully read, and otherwise aborts it. */
     private static final class Answer extends BulkInput {
         private final ResponseInputStream<GetObjectResponse> body;
         private long left;

@@ -30,7 +30,7 @@ import io.spillway.transfer.Finding.Kind;
 import io.spillway.transfer.s3.S3Failures.ObjectFailure;
 import software.amazon.awssdk.http.SdkHttpResponse;
 
-/** What the answer to a GET or HEAD says about a version. */
+/** The headers of a GET or HEAD response for a source version. */
 record SourceHeaders(SdkHttpResponse response) {
     private static final String METADATA = "x-amz-meta-";
     private static final List<String> CONTENT = List.of("content-type", "cache-control", "content-disposition",
@@ -51,7 +51,7 @@ record SourceHeaders(SdkHttpResponse response) {
         return new ObjectAttributes(headers, metadata);
     }
 
-    /** MinIO and Ceph answer the raw bytes, which the HTTP client has read as ISO 8859-1. */
+    /** MinIO and Ceph return raw bytes, which the HTTP client has read as ISO 8859-1. */
     private static String text(String value) {
         try {
             String raw = StandardCharsets.UTF_8.newDecoder()
@@ -96,7 +96,7 @@ record SourceHeaders(SdkHttpResponse response) {
         return checksums;
     }
 
-    /** What the source says that its checksums cover. Garage says nothing, even of composite ones. */
+    /** Returns the checksum type that the source reports. Garage reports none, even for composite checksums. */
     Optional<Checksum.Kind> checksumKind() {
         boolean counted = checksums().keySet().stream()
                 .anyMatch(algorithm -> header("x-amz-checksum-" + algorithm.name().toLowerCase(Locale.ROOT)).orElse("")
@@ -145,7 +145,7 @@ record SourceHeaders(SdkHttpResponse response) {
         return S3Source.unquoted(header("etag").orElse(null));
     }
 
-    /** Negative if the answer does not tell it. */
+    /** Returns the content length, or a negative number if the response has none. */
     long length() {
         return header("content-length").filter(text -> text.matches("\\d{1,18}")).map(Long::parseLong).orElse(-1L);
     }

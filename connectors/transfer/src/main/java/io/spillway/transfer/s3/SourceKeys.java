@@ -41,7 +41,7 @@ final class SourceKeys {
     private boolean unreliable;
 
     /**
-     * One key.
+     * Holds the listed versions of one source key.
      *
      * @param versions oldest first; one more than {@link S3Import#MAX_VERSIONS} at most
      * @param omission how the first listing fell short, if it did
@@ -64,7 +64,7 @@ final class SourceKeys {
                 ? List.of(Api.OBJECTS_V2, Api.OBJECTS_V1, Api.VERSIONS)
                 : List.of(Api.OBJECTS_V1, Api.VERSIONS, Api.OBJECTS_V2), prefix, secondAt, SECOND_PAGE);
         folder = open(prefix);
-        // Some services repeat the key that a listing continues behind.
+        // Some services repeat the key after which a listing continues.
         handedOut.addAll(List.of(hash(firstAt), hash(secondAt)));
     }
 
@@ -100,7 +100,7 @@ final class SourceKeys {
         if (!versions.isEmpty() && (!versioned || endsWith(versions, current))) {
             return listed(versions, Optional.empty());
         }
-        // What was written between the two listings is no fault of either.
+        // An object written between the two listings does not make either unreliable.
         boolean old = current.modified().isBefore(begun);
         unreliable |= old;
         List<SourceVersion> again = versioned ? versionsOf(current.key()) : List.of(current);

@@ -16,7 +16,7 @@ import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 
-/** Admits the requests of one import, as many at once as the line and the source take. */
+/** Limits an import's concurrent requests to what the network and the source can sustain. */
 final class SourceLine implements AutoCloseable {
     /** Small objects and metadata are bound by round trips, and need no buffers, so there are more of them than of other streams. */
     static final int MAX_REQUESTS = 2 * Lane.MAX_STREAMS;
@@ -50,7 +50,7 @@ final class SourceLine implements AutoCloseable {
         return downloads;
     }
 
-    /** Waits for the turn of a download. */
+    /** Waits for a download slot. */
     Lane.Slot admit(long bytes) {
         return take(downloads, bytes);
     }
@@ -63,7 +63,7 @@ final class SourceLine implements AutoCloseable {
         }
     }
 
-    /** Makes a request for metadata in its turn. */
+    /** Sends a metadata request once a slot is free. */
     <T> T ask(Request<T> request) throws TransferException, ObjectFailure {
         try (Lane.Slot slot = take(metadata, 0)) {
             T answer = send(slot, request);
@@ -88,7 +88,7 @@ final class SourceLine implements AutoCloseable {
         }
     }
 
-    /** Starts a request in the background. The result waits for its answer. */
+    /** Starts a request in the background, and returns a handle that waits for its response. */
     <T> Request<T> overlap(Request<T> request) {
         Future<T> answer = threads.submit(request::send);
         return () -> {

@@ -17,7 +17,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 
 /** Reports what a version has at the source and its copy will lack. */
 final class SourceOmissions {
-    /** A plan stops asking about each version after so many in which it found nothing. The comparison asks about all. */
+    /** A plan stops inspecting versions after this many without a finding. The comparison inspects all. */
     private static final int SAMPLE = 1000;
 
     private final S3Source source;
@@ -77,7 +77,7 @@ final class SourceOmissions {
         tally.report(kind, name, detail);
     }
 
-    /** Those to others than the owner. */
+    /** Returns the ACL's grants to anyone but the owner. */
     private List<String> grants(SourceVersion version) throws ObjectFailure {
         try {
             var acl = source.client().getObjectAcl(request -> request.bucket(source.where().bucket()).key(version.key())

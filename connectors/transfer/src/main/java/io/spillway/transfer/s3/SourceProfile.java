@@ -44,7 +44,7 @@ record SourceProfile(boolean versioned, boolean locks, boolean acls, String serv
         }
     }
 
-    /** The answer to a question about the bucket. It has no value if that is not set, unsupported or denied. */
+    /** The result of a request for a bucket setting. It has no value if the setting is unset, unsupported or denied. */
     private record Answer<T>(Optional<T> value, boolean denied) {}
 
     static SourceProfile of(S3Source source) throws TransferException {
@@ -107,7 +107,7 @@ record SourceProfile(boolean versioned, boolean locks, boolean acls, String serv
         return listing.peek().isPresent();
     }
 
-    /** MinIO has none, and AWS disables them by default. That saves a request for each object. */
+    /** MinIO has no ACLs, and AWS disables them by default. Knowing that saves a request per object. */
     private static boolean hasAcls(S3Source source) {
         try {
             return !source.server().equals("MinIO")
@@ -135,7 +135,7 @@ record SourceProfile(boolean versioned, boolean locks, boolean acls, String serv
                 .key(version.key()).versionId(version.id().orElse(null))));
     }
 
-    /** S3 leaves locks out of an answer if the key may not read them, and they would be lost without a word. */
+    /** S3 omits locks from a response if the access key may not read them, so they would be lost silently. */
     private static boolean areLocksDenied(S3Source source, SourceVersion current) {
         String bucket = source.where().bucket();
         return isDenied(() -> source.client().getObjectRetention(request -> request.bucket(bucket).key(current.key())))
@@ -143,7 +143,7 @@ record SourceProfile(boolean versioned, boolean locks, boolean acls, String serv
                         () -> source.client().getObjectLegalHold(request -> request.bucket(bucket).key(current.key())));
     }
 
-    /** Other failures of a sample are reported when its turn comes. */
+    /** Other failures of the sample are reported when that object is processed. */
     private static boolean isDenied(Runnable request) {
         try {
             request.run();

@@ -38,7 +38,7 @@ record SourceVersion(String key, Optional<String> id, Instant modified, long siz
                 : HexFormat.of().formatHex(Digests.md5().digest((etag + modified + size).getBytes(UTF_8))) + "-1";
     }
 
-    /** Whether the ETag of an answer allows that it is about this version. */
+    /** Returns whether a response's ETag is consistent with this version. */
     boolean mayHave(String answered) {
         return etag.isEmpty() || answered.isEmpty()
                 || etag.replace("W/", "").equalsIgnoreCase(answered.replace("W/", ""));

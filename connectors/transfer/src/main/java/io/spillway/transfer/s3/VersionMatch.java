@@ -70,7 +70,7 @@ final class VersionMatch {
         return copies.get(index);
     }
 
-    /** The index of the first version that is to be copied; all behind it are too. */
+    /** Returns the index of the first version to copy; all later ones are copied too. */
     int next() {
         return next;
     }

@@ -44,7 +44,7 @@ final class VersionPages {
     private final String prefix;
     private final int pageSize;
     private @Nullable String delimiter;
-    /** The first is in use; the others stand in if the source refuses its first page. */
+    /** The listing APIs: the first is in use, and the others are fallbacks if the source refuses the first page. */
     private List<Api> apis;
     private Consumer<String> folders = _ -> {};
     private final Deque<SourceVersion> page = new ArrayDeque<>();
@@ -101,7 +101,7 @@ final class VersionPages {
             if (more && (before.equals(Arrays.asList(afterKey, token))
                     || (api == Api.OBJECTS_V2 ? token : afterKey) == null)) {
                 throw new TransferException.Refused("the listing of s3://" + bucket
-                        + " is truncated, but does not tell where it continues");
+                        + " is truncated, but has no continuation marker");
             }
         }
         return Optional.ofNullable(page.peek());

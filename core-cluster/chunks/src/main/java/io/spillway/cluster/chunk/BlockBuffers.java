@@ -21,15 +21,15 @@ public final class BlockBuffers {
     private final ConcurrentLinkedDeque<ByteBuffer> free = new ConcurrentLinkedDeque<>();
 
     /**
-     * @param bound most buffers in use at once
-     * @param patience how long a caller waits for one
+     * @param bound the maximum number of buffers in use
+     * @param patience how long a caller waits for a buffer
      */
     public BlockBuffers(int bound, Duration patience) {
         permits = new Semaphore(bound, true);
         this.patience = patience;
     }
 
-    /** An empty buffer, or none if all were in use for too long. To be given back once. */
+    /** Returns a cleared buffer, or empty on timeout. The caller must release it exactly once. */
     public Optional<ByteBuffer> take() {
         return acquire(1) ? Optional.of(keptOrNew()) : Optional.empty();
     }
@@ -55,7 +55,7 @@ public final class BlockBuffers {
         return keptOrNew();
     }
 
-    /** An empty buffer, without waiting. */
+    /** Returns a cleared buffer if one is free, without waiting. */
     public Optional<ByteBuffer> takeIfFree() {
         return permits.tryAcquire() ? Optional.of(keptOrNew()) : Optional.empty();
     }

@@ -22,7 +22,7 @@ public final class BlockChecksums {
         return new BlockChecksums(Arrays.copyOf(values, count));
     }
 
-    /** From four bytes per block, big end first. */
+    /** Decodes four big-endian bytes per block. */
     public static BlockChecksums fromBytes(byte[] bytes) {
         if (bytes.length % Integer.BYTES != 0) {
             throw new IllegalArgumentException("block checksums have 4 bytes each; these are " + bytes.length);
@@ -32,14 +32,14 @@ public final class BlockChecksums {
         return new BlockChecksums(values);
     }
 
-    /** Four bytes per block, big end first. */
+    /** Encodes four big-endian bytes per block. */
     public byte[] toBytes() {
         ByteBuffer bytes = ByteBuffer.allocate(values.length * Integer.BYTES);
         bytes.asIntBuffer().put(values);
         return bytes.array();
     }
 
-    /** The checksums of a fragment of the metachunk that has these. */
+    /** Derives a fragment's checksums from these checksums of its metachunk. */
     BlockChecksums of(Fragment fragment) {
         int data = fragment.code().data();
         return new BlockChecksums(fragment.index() < data
@@ -52,14 +52,13 @@ public final class BlockChecksums {
         return values.length;
     }
 
-    /** Whether these are the bytes, all that remain in the buffer, of this block; the buffer is left as it was. */
+    /** Returns whether the buffer's remaining bytes match the block's checksum. The buffer is not modified. */
     public boolean matches(int block, ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.duplicate());
         return matches(block, crc);
     }
 
-    /** Whether this checksum is that of the block. */
     boolean matches(int block, CRC32C crc) {
         return (int) crc.getValue() == values[block];
     }

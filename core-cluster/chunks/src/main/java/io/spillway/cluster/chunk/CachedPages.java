@@ -40,13 +40,13 @@ public final class CachedPages {
 
     private CachedPages() {}
 
-    @SuppressWarnings("restricted") // the launcher allows it
+    @SuppressWarnings("restricted") // The launcher enables native access.
     private static MethodHandle function(String name, FunctionDescriptor type, Linker.Option... options) {
         Linker linker = Linker.nativeLinker();
         return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
     }
 
-    /** Drops what is on the disk already. This is only advice: it changes no byte, and nobody is told if it fails. */
+    /** Advises the kernel to evict the file's clean pages. Failures are ignored. */
     public static void drop(Path file) {
         SYSTEM.ifPresent(system -> system.onWholeFile(file, system.advise, DONT_NEED));
     }

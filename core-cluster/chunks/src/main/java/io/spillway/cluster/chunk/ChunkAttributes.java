@@ -24,7 +24,10 @@ import io.spillway.cluster.directory.WriteId;
  * calls. Lines of {@code name=value}; the key stands last and runs to the end as it is, line breaks and all.
  */
 final class ChunkAttributes {
-    /** Both attributes together; ext4 has about 4 KiB a file, and others (ACLs, SELinux) need room too. */
+    /**
+     * Limits the combined size of both extended attributes; ext4 has about 4 KiB per file, which ACLs and SELinux also
+     * use.
+     */
     static final int MAX_BYTES = 3 << 10;
     static final String DESCRIPTION = "spillway.chunk";
     static final String BLOCKS = "spillway.crc32c";
@@ -58,7 +61,7 @@ final class ChunkAttributes {
         String text = new String(description, StandardCharsets.UTF_8);
         int key = text.indexOf("\n" + KEY);
         if (key < 0) {
-            throw new IllegalArgumentException("its description names no key");
+            throw new IllegalArgumentException("its description has no object key");
         }
         Map<String, String> fields = fields(text.substring(0, key));
         if (!field(fields, "format").equals(FORMAT)) {

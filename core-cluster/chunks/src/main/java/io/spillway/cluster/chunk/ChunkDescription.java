@@ -19,14 +19,14 @@ import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.directory.WriteId;
 
-/** What a chunk says of itself, beside its bytes, so that a volume can be understood without the directory. */
+/** The metadata stored with each chunk, so that a volume can be interpreted without the directory. */
 public record ChunkDescription(ChunkOwner owner, ChunkPosition position, StoragePolicyName policy,
         ChunkDigest digest, Provenance provenance) {
     public ChunkDescription(ChunkOwner owner, ChunkPosition position, StoragePolicyName policy, ChunkDigest digest) {
         this(owner, position, policy, digest, Provenance.NONE);
     }
 
-    /** Describes one file of the metachunk that this describes as a whole. */
+    /** Derives the description of one replica or fragment from this description of its metachunk. */
     public ChunkDescription of(ChunkReplica file) {
         SortedMap<String, String> lines = new TreeMap<>(provenance.lines());
         lines.compute("code",
@@ -46,7 +46,7 @@ public record ChunkDescription(ChunkOwner owner, ChunkPosition position, Storage
         public static final String ENCRYPTION = "sse";
         public static final String KEY_OMITTED = "omitted";
         public static final String UNKNOWN = "unknown";
-        /** What the attributes of a chunk file leave for the object's key and the envelope together. */
+        /** The extended attribute space available for the object key and the envelope together. */
         private static final int KEY_AND_ENVELOPE_BYTES = 1400;
 
         public Provenance {
@@ -61,19 +61,22 @@ public record ChunkDescription(ChunkOwner owner, ChunkPosition position, Storage
             return NONE.with("upload", upload.value());
         }
 
-        /** @param bytes of the whole object, or of the whole part */
+        /** @param bytes the size of the whole object or part */
         public Provenance withSize(long bytes) {
             return with("size", Long.toString(bytes));
         }
 
-        /** @param envelope with the nonce of this part alone */
+        /** @param envelope the encryption envelope, with only this part's nonce */
         public Provenance encrypted(ObjectKey key, Envelope envelope) {
             String text = envelope.text();
             boolean fits = key.utf8().length + text.getBytes(StandardCharsets.UTF_8).length <= KEY_AND_ENVELOPE_BYTES;
             return with(ENCRYPTION, fits && text.lines().count() == 1 ? text : KEY_OMITTED);
         }
 
-        /** For stored bytes that are written again as one body, which loses the borders of encrypted parts. */
+        /**
+         * Returns the provenance for stored bytes that are rewritten as one body, which loses the boundaries of
+         * encrypted parts.
+         */
         public Provenance ofStored(ObjectKey key, ObjectAttributes attributes) {
             return Envelope.of(attributes)
                     .map(envelope -> envelope.nonces().isEmpty()
@@ -94,10 +97,10 @@ public record ChunkDescription(ChunkOwner owner, ChunkPosition position, Storage
     }
 
     /**
-     * What a chunk was written for.
+     * The object and write that a chunk belongs to.
      *
-     * @param reference of the container's incarnation, since its name may be given again
-     * @param write that made the chunk; its state in the directory says whether the chunk may be swept
+     * @param reference the container's incarnation, since names can be reused
+     * @param write the write whose state in the directory decides whether the chunk may be swept
      */
     public record ChunkOwner(AccountName account, ContainerName container, ContainerRef reference, ObjectKey key,
             WriteId write) {}
@@ -110,7 +113,7 @@ public record ChunkDescription(ChunkOwner owner, ChunkPosition position, Storage
      * @param fragment which piece of an erasure code it is, from 0; empty for a whole copy
      */
     public record ChunkPosition(int part, int metachunk, OptionalInt fragment) {
-        /** Of a whole copy. */
+        /** Creates the position of a full replica. */
         public ChunkPosition(int part, int metachunk) {
             this(part, metachunk, OptionalInt.empty());
         }
@@ -123,7 +126,7 @@ public record ChunkDescription(ChunkOwner owner, ChunkPosition position, Storage
         }
     }
 
-    /** What the bytes of a chunk are known by: their number, and a checksum of each block. */
+    /** A chunk's length and block checksums. */
     public record ChunkDigest(int length, BlockChecksums blocks) {
         public ChunkDigest {
             if (length < 0 || length > ChunkVolume.MAX_CHUNK_BYTES) {

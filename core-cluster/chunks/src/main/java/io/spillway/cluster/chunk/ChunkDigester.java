@@ -11,7 +11,6 @@ public final class ChunkDigester {
     private int complete;
     private int inBlock;
 
-    /** Takes in these bytes. */
     public void update(byte[] bytes, int offset, int length) {
         int at = offset;
         int end = offset + length;
@@ -30,7 +29,7 @@ public final class ChunkDigester {
         return complete * BlockChecksums.BLOCK_BYTES + inBlock;
     }
 
-    /** The digest of all that came; the digester then begins anew. */
+    /** Returns the digest of all bytes so far, and resets the digester. */
     public ChunkDigest finish() {
         int length = length();
         if (inBlock > 0) {

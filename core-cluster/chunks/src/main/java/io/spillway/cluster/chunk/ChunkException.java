@@ -5,7 +5,7 @@ import java.util.Objects;
 import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.name.VolumeId;
 
-/** Everything that a volume can answer instead of a result. */
+/** A failure of a volume operation. */
 public abstract sealed class ChunkException extends Exception {
     protected ChunkException(String message) {
         super(message);
@@ -15,7 +15,7 @@ public abstract sealed class ChunkException extends Exception {
         super(message, cause);
     }
 
-    /** Never null: every one of these says what it met. */
+    /** Returns the message, which is never null. */
     @Override
     public String getMessage() {
         return Objects.requireNonNull(super.getMessage());
@@ -40,14 +40,14 @@ public abstract sealed class ChunkException extends Exception {
         }
     }
 
-    /** No room; nothing partial is left. Reads and deletes go on. */
+    /** The volume is out of space. No partial chunk remains, and reads and deletes still work. */
     public static final class VolumeFull extends ChunkException {
         public VolumeFull(VolumeId volume, String what) {
             super("volume " + volume + " is full: " + what + "; free space on it or add a volume");
         }
     }
 
-    /** The file system takes no writes; reads go on. */
+    /** The file system rejects writes; reads still work. */
     public static final class VolumeReadOnly extends ChunkException {
         public VolumeReadOnly(VolumeId volume, String where) {
             super("volume " + volume + " at " + where
@@ -66,14 +66,14 @@ public abstract sealed class ChunkException extends Exception {
         }
     }
 
-    /** Nothing is wrong with the volume: the node reads from as many places as it has buffers for. */
+    /** The node has run out of read buffers. The volume itself is healthy. */
     public static final class TooManyReads extends ChunkException {
         public TooManyReads() {
-            super("too many reads wait for a buffer; try again later");
+            super("too many concurrent reads; try again later");
         }
     }
 
-    /** The volume is given up: it was not there any more when the node was restored. */
+    /** The volume was declared lost, or was missing when the node was restored. */
     public static final class VolumeLost extends ChunkException {
         public VolumeLost(VolumeId volume) {
             super("volume " + volume

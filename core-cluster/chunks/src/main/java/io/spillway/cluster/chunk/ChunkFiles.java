@@ -27,7 +27,7 @@ public final class ChunkFiles {
         return identity;
     }
 
-    /** False if the disk cannot tell. */
+    /** Returns whether the chunk is known to be missing; false after a disk error. */
     public boolean lacks(ChunkId chunk) {
         return Files.notExists(folders.sealed(chunk));
     }

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.object.ObjectContent.FileStretch;
 
-/** One chunk being read, by one thread at a time. */
+/** Reads one chunk. Only one thread may use it at a time. */
 public interface ChunkReader extends AutoCloseable {
     /**
      * Reads bytes of the chunk that begin at {@code offset} into the buffer: at least one, at most {@code wanted}.
@@ -19,10 +19,10 @@ public interface ChunkReader extends AutoCloseable {
     int read(long offset, int wanted, ByteBuffer target) throws ChunkException;
 
     /**
-     * Bytes of the chunk that begin at {@code offset}, at most {@code wanted} and none beyond the block's end, as they
-     * lie in its file and checked as by {@link #read}. Empty if the file cannot be had for it now.
+     * Returns a verified region of the chunk file for zero-copy sending. It starts at {@code offset}, has at most
+     * {@code wanted} bytes and stays within one block. Returns empty if the file is unavailable for that.
      *
-     * @throws ChunkException.CorruptChunk if the block is not what it was when it was written
+     * @throws ChunkException.CorruptChunk if the block fails its checksum
      */
     Optional<FileStretch> stretch(long offset, int wanted) throws ChunkException;
 

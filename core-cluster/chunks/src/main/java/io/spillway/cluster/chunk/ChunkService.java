@@ -21,14 +21,14 @@ import io.spillway.cluster.link.OutboundBody;
 import io.spillway.cluster.link.RefusedCall;
 
 /**
- * This node's volumes for other nodes.
+ * Serves this node's volumes to other nodes.
  *
  * <pre>
  *   GET  /chunks/VOLUME?after=     its chunks, a line for each
  *   POST /chunks/VOLUME            removes the chunks named in the body
- *   PUT  /chunks/VOLUME/CHUNK      writes one; what it says of itself stands behind the bytes; cold= as {@link ChunkVolume#createCold}
+ *   PUT  /chunks/VOLUME/CHUNK      writes one; its description is in a trailer; cold= as {@link ChunkVolume#createCold}
  *   GET  /chunks/VOLUME/CHUNK      reads bytes of it: from=, length=; size= and the body say what the directory knows of it
- *   POST /chunks/VOLUME/CHUNK      what it says of itself
+ *   POST /chunks/VOLUME/CHUNK      returns its description
  * </pre>
  */
 public final class ChunkService implements NodeCall.Service {
@@ -36,7 +36,7 @@ public final class ChunkService implements NodeCall.Service {
     static final String DESCRIPTION = "X-Spillway-Chunk";
     static final String DESCRIBE = "POST";
     static final String COLD = "cold";
-    /** Answers that tell one {@link ChunkException} from another. */
+    /** The HTTP statuses that distinguish kinds of {@link ChunkException}. */
     static final int CORRUPT = 422;
     static final int READ_ONLY = 423;
     private static final int BUFFER = BlockChecksums.BLOCK_BYTES;
@@ -44,7 +44,7 @@ public final class ChunkService implements NodeCall.Service {
 
     private final Collection<? extends ChunkVolume> volumes;
 
-    /** @param volumes of this node alone */
+    /** @param volumes the local volumes only */
     public ChunkService(Collection<? extends ChunkVolume> volumes) {
         this.volumes = volumes;
     }
@@ -107,19 +107,19 @@ public final class ChunkService implements NodeCall.Service {
                 writer.write(buffer.flip());
             }
             writer.seal(decode(call.trailer(DESCRIPTION)
-                    .orElseThrow(() -> new IllegalArgumentException("the chunk has not come whole"))));
+                    .orElseThrow(() -> new IllegalArgumentException("the chunk upload is incomplete"))));
         }
     }
 
     private static void read(NodeCall call, ChunkVolume volume, ChunkId chunk) throws ChunkException, IOException {
         int from = Integer.parseInt(call.parameter("from").orElse("0"));
         int length = Integer.parseInt(call.parameter("length").orElse("0"));
-        // Not what the chunk says of itself: that may be damaged while its bytes are whole.
+        // Use the caller's checksums: the chunk's attributes may be corrupt while its data is intact.
         ChunkDigest expected = new ChunkDigest(Integer.parseInt(call.parameter("size").orElse("0")),
                 BlockChecksums.fromBytes(call.body().readNBytes(ChunkAttributes.MAX_BYTES)));
         try (ChunkReader reader = volume.open(chunk, expected)) {
             ByteBuffer buffer = call.buffer(Math.min(BUFFER, length));
-            // The first bytes before the answer begins, since what is wrong shows there.
+            // Read before starting the response, so that an error can still set the status.
             int at = reader.read(from, length, buffer);
             OutboundBody out = call.answer();
             out.write(buffer.flip());
@@ -139,7 +139,7 @@ public final class ChunkService implements NodeCall.Service {
         return chunk.id() + " " + chunk.length() + " " + chunk.sealed().toEpochMilli();
     }
 
-    /** What a chunk says of itself, in one line. */
+    /** Encodes a chunk's description as one line. */
     static String encode(ChunkDescription chunk) {
         Base64.Encoder base64 = Base64.getEncoder();
         return base64.encodeToString(ChunkAttributes.encode(chunk)) + "."

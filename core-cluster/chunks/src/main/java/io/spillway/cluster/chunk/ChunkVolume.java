@@ -15,16 +15,16 @@ import io.spillway.cluster.chunk.ChunkDescription.ChunkDigest;
  * called by many threads at once; many small writes share what it costs to make them durable.
  *
  * <p>Errors are {@link ChunkException}s. A volume whose disk failed to make something durable is fenced: it takes no
- * more writes or deletes until it is opened anew, because a second sync may succeed although the bytes are gone.
+ * more writes or deletes until it is reopened, because a second sync may succeed although the bytes are gone.
  */
 public interface ChunkVolume extends AutoCloseable {
-    /** Most bytes of a chunk, so that its block checksums (4 bytes per block) fit the attributes of a file. */
+    /** The maximum chunk size, chosen so that the block checksums (4 bytes each) fit in extended attributes. */
     int MAX_CHUNK_BYTES = 64 << 20;
 
     /** Concurrent writes that bulk work needs to fill the batches of a volume that {@link #sharesSyncs}. */
     int BULK_WRITES = 128;
 
-    /** Who waits for a write. */
+    /** Whether a client or a background job is waiting for a write. */
     enum Urgency {
         CLIENT,
         /** A job. Its seal may wait for others to share a sync, and its chunk leaves the page cache. */
@@ -33,7 +33,6 @@ public interface ChunkVolume extends AutoCloseable {
 
     VolumeId id();
 
-    /** The node that it is of. */
     NodeId node();
 
     /**
@@ -68,25 +67,25 @@ public interface ChunkVolume extends AutoCloseable {
      */
     ChunkReader open(ChunkId chunk, ChunkDigest expected) throws ChunkException;
 
-    /** The same for bytes that are read once. They come from the disk itself, and push nothing that clients read out of the page cache. */
+    /** Opens a chunk for a one-time read that bypasses the page cache, so that it evicts no client data. */
     default ChunkReader openOnce(ChunkId chunk, ChunkDigest expected) throws ChunkException {
         return open(chunk, expected);
     }
 
     /**
-     * What a chunk says of itself; for rebuilding, verifying and sweeping.
+     * Returns a chunk's stored description, for rebuilds, verification and sweeps.
      *
-     * @throws ChunkException.NoSuchChunk if there is none
-     * @throws ChunkException.CorruptChunk if its description cannot be read
+     * @throws ChunkException.NoSuchChunk if the chunk is missing
+     * @throws ChunkException.CorruptChunk if its description is unreadable
      */
     ChunkDescription describe(ChunkId chunk) throws ChunkException;
 
-    /** Removes chunks for good; when it returns they stay removed over a power cut. An absent chunk is no error. */
+    /** Deletes chunks durably, so that they stay deleted after a power failure. A missing chunk is not an error. */
     void delete(Collection<ChunkId> chunks) throws ChunkException;
 
     /**
-     * Sealed chunks behind {@code after}, in the order of their ids, at most {@code limit}; empty at the end. Chunks sealed
-     * since the first page may be missing.
+     * Lists up to {@code limit} sealed chunks following {@code after}, in ID order. Chunks sealed since the first page
+     * may be missing.
      */
     List<StoredChunk> list(Optional<ChunkId> after, int limit) throws ChunkException;
 
@@ -100,9 +99,9 @@ public interface ChunkVolume extends AutoCloseable {
     public record StoredChunk(ChunkId id, long length, Instant sealed) {}
 
     /**
-     * How a volume is doing.
+     * A volume's health and capacity.
      *
-     * @param freeBytes that chunks may still take, the reserve not counted
+     * @param freeBytes the space available for chunks, excluding the reserve
      */
     public record VolumeStatus(VolumeId volume, State state, long totalBytes, long freeBytes) {
         /** Whether the volume takes writes. */
@@ -111,7 +110,7 @@ public interface ChunkVolume extends AutoCloseable {
 
             record ReadOnly(String reason) implements State {}
 
-            /** A sync failed: what was written since is in doubt. Ends when the volume is opened anew. */
+            /** A sync failed, so recent writes may be lost. The volume stays fenced until it is reopened. */
             record Fenced(String reason) implements State {}
         }
     }

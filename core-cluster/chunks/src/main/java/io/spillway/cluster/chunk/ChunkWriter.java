@@ -2,7 +2,7 @@ package io.spillway.cluster.chunk;
 
 import java.nio.ByteBuffer;
 
-/** One chunk being written, by one thread at a time. */
+/** Writes one chunk. Only one thread may use it at a time. */
 public interface ChunkWriter extends AutoCloseable {
     /** Appends all that remains in the buffer. */
     void write(ByteBuffer bytes) throws ChunkException;

@@ -19,7 +19,10 @@ final class DirectWrites {
     private static final int LEAST_BLOCKS = 4;
     /** 4 MiB: a hard disk writes this much for longer than it seeks. */
     private static final int MOST_BLOCKS = 16;
-    /** For all volumes: at most a sixteenth of the heap's size, allocated on first use. Writers that get none use the page cache. */
+    /**
+     * All volumes share these buffers, which take at most a sixteenth of the heap's size and are allocated on first
+     * use. Writers that get none use the page cache.
+     */
     private static final BlockBuffers BUFFERS = new BlockBuffers((int) (Runtime.getRuntime().maxMemory() / 16 / BLOCK),
             Duration.ZERO);
 
@@ -59,7 +62,7 @@ final class DirectWrites {
         return true;
     }
 
-    /** Returns when the disk has every block, which makes none durable. After a failure, it fails for good. */
+    /** Waits until every block is written, without making any durable. After one failure, every later call fails. */
     void flush() throws IOException {
         var _ = DiskThreads.await(running);
         if (!queued.isEmpty()) {

@@ -32,11 +32,11 @@ final class DirectoryChunkReader implements ChunkReader {
     private int heldBlock = -1;
     private @Nullable SentFile sent;
 
-    /** Whether reads go through the system's cache. Past it they are of whole pages, into buffers that begin at one. */
+    /** Whether reads use the page cache. Direct reads need whole pages and page-aligned buffers. */
     enum PageCache {
         USED, PASSED;
 
-        /** Tries with a file whether its file system can read past the cache. */
+        /** Probes whether the file's file system supports direct I/O. */
         static PageCache passedIfPossible(Path file) {
             try (FileChannel channel = FileChannel.open(file, DIRECT)) {
                 return channel.read(ByteBuffer.allocate(BlockBuffers.PAGE), 0) > 0 ? PASSED : USED;
@@ -101,7 +101,10 @@ final class DirectoryChunkReader implements ChunkReader {
         return Optional.of(open.get().stretch(offset, Math.min(wanted, lengthOf(block) - from)));
     }
 
-    /** None if its name has gone since the reader was opened, or too many files are open; reading goes on without. */
+    /**
+     * Opens the file for zero-copy sending. Returns empty if it was deleted or descriptors ran out; ordinary reads
+     * still work.
+     */
     private Optional<SentFile> openToSend() {
         try {
             if (sent == null) {

@@ -63,12 +63,11 @@ public final class DirectoryChunkVolume implements ChunkVolume {
         once = PageCache.passedIfPossible(root.resolve(VolumeIdentityFile.NAME));
     }
 
-    /** Whether a volume has been made at this folder, whosever it is. */
+    /** Returns whether the folder holds a volume of any cluster or node. */
     public static boolean isAt(Path root) {
         return Files.exists(root.resolve(VolumeIdentityFile.NAME));
     }
 
-    /** Whose the volume at this folder is. */
     public static VolumeIdentity identityOf(Path root) throws ChunkException.VolumeRefused {
         return VolumeIdentityFile.read(root);
     }
@@ -89,7 +88,7 @@ public final class DirectoryChunkVolume implements ChunkVolume {
             AttributeProbe.run(root, folders.probe(), disk);
             VolumeIdentityFile.write(disk, root, identity);
         } catch (IOException e) {
-            throw new ChunkException.VolumeRefused("no volume can be made at " + root + ": " + e, e);
+            throw new ChunkException.VolumeRefused("cannot create a volume at " + root + ": " + e, e);
         }
     }
 
@@ -226,7 +225,7 @@ public final class DirectoryChunkVolume implements ChunkVolume {
     @Override
     public VolumeStatus status() {
         try {
-            // Where a disk was unmounted, the folder is still there.
+            // Check the identity file, because the mount point still exists after an unmount.
             Path identity = root.resolve(VolumeIdentityFile.NAME);
             long total = identity.toFile().getTotalSpace();
             if (total == 0) {
@@ -237,7 +236,7 @@ public final class DirectoryChunkVolume implements ChunkVolume {
         } catch (NoSuchFileException _) {
             return new VolumeStatus(id, new VolumeStatus.State.Fenced("it is no longer mounted at " + root), 0, 0);
         } catch (IOException e) {
-            return new VolumeStatus(id, new VolumeStatus.State.Fenced("its file system does not answer: " + e), 0, 0);
+            return new VolumeStatus(id, new VolumeStatus.State.Fenced("its file system is not responding: " + e), 0, 0);
         }
     }
 
@@ -249,7 +248,7 @@ public final class DirectoryChunkVolume implements ChunkVolume {
         calls.close();
     }
 
-    /** Where {@code chunk} is kept, for whoever shows an operator the file. */
+    /** Returns the chunk's path, for display to an operator. */
     public Path fileOf(ChunkId chunk) {
         return folders.sealed(chunk);
     }
@@ -261,7 +260,7 @@ public final class DirectoryChunkVolume implements ChunkVolume {
                 throw new ChunkException.VolumeFull(id, free + " bytes are free, its reserve is " + settings.reserve());
             }
         } catch (IOException e) {
-            throw gate.failed("asking for free space", e);
+            throw gate.failed("checking free space", e);
         }
     }
 

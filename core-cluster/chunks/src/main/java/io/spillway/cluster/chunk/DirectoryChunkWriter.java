@@ -16,7 +16,7 @@ import io.spillway.cluster.api.location.Location.ChunkId;
  * chunk under its final name; nothing names it yet, and the sweep of orphans removes it.
  */
 final class DirectoryChunkWriter implements ChunkWriter {
-    /** How often a long write looks whether it eats into the reserve. */
+    /** A long write checks free space each time it has written this many bytes. */
     private static final int ROOM_CHECK_BYTES = 4 << 20;
     /** A hard disk writes this much for longer than it seeks. */
     private static final int WRITEBACK_BYTES = 4 << 20;
@@ -142,7 +142,7 @@ final class DirectoryChunkWriter implements ChunkWriter {
         }
     }
 
-    /** What cannot be removed now is found in the incoming folder at the next start. */
+    /** Discards an unsealed chunk. If that fails, the next startup removes it from the incoming folder. */
     @Override
     public void close() {
         direct.discard();

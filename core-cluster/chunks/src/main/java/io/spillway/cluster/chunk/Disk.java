@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
-/** The steps on files whose order and failure a chunk volume lives by; a seam, so that tests can make each one fail. */
+/** The file operations that a volume's durability depends on. Tests implement it to inject failures. */
 interface Disk {
     FileChannel create(Path file) throws IOException;
 

@@ -8,18 +8,17 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Syncs of one folder, shared: who asks while a sync runs waits for the next one together with everyone else who asked
- * by then. The one under way is not joined, since it may have passed the caller's name already. (Syncs of different
- * folders run beside each other, and a journaling file system lets them share a commit.)
+ * Coalesces syncs of one folder. Callers that arrive during a sync share the next one, because the running sync may
+ * miss their entry. Different folders sync concurrently, and can share a journal commit.
  *
- * <p>A failed sync is never retried: from then on everyone who asks is told of it.
+ * <p>A failed sync is never retried: every later caller gets its error.
  */
 final class FolderSync {
     private final Disk disk;
     private final Path folder;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition ended = lock.newCondition();
-    /** For a sync that something else than its own failure ended; made once, since every sync begins with it. */
+    /** The error recorded if a sync throws an unchecked exception. It is preallocated because every sync needs it. */
     private final IOException notEnded = new IOException("the sync did not end");
     private long begun;
     private boolean running;

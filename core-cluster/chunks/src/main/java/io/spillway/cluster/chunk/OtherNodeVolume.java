@@ -33,8 +33,8 @@ public final class OtherNodeVolume implements ChunkVolume {
     private final BlockBuffers buffers;
 
     /**
-     * @param status as that node has told it last
-     * @param buffers for blocks that are being read
+     * @param status the status that the node last reported
+     * @param buffers the pool of read buffers
      */
     public OtherNodeVolume(VolumeId id, NodeId node, NodeClient client, Supplier<VolumeStatus> status,
             BlockBuffers buffers) {
@@ -111,7 +111,7 @@ public final class OtherNodeVolume implements ChunkVolume {
                             .getBytes(StandardCharsets.US_ASCII),
                     PATIENCE);
         } catch (IOException e) {
-            throw new ChunkException.VolumeFailed(id, "its node does not remove chunks: " + e.getMessage(), e);
+            throw new ChunkException.VolumeFailed(id, "cannot delete chunks on its node: " + e.getMessage(), e);
         }
     }
 
@@ -125,7 +125,7 @@ public final class OtherNodeVolume implements ChunkVolume {
                             Instant.ofEpochMilli(Long.parseLong(words[2]))))
                     .toList();
         } catch (IOException e) {
-            throw new ChunkException.VolumeFailed(id, "its node does not list it: " + e.getMessage(), e);
+            throw new ChunkException.VolumeFailed(id, "cannot list chunks on its node: " + e.getMessage(), e);
         }
     }
 
@@ -133,7 +133,7 @@ public final class OtherNodeVolume implements ChunkVolume {
         String why = String.valueOf(e.getMessage());
         return switch (e instanceof RefusedCall refused ? refused.status() : 0) {
             case RefusedCall.NOT_FOUND -> new ChunkException.NoSuchChunk(id, chunk);
-            // It has fewer bytes than it should have.
+            // A bad request means that the chunk is shorter than expected.
             case ChunkService.CORRUPT, RefusedCall.BAD -> new ChunkException.CorruptChunk(id, chunk, why);
             case RefusedCall.NO_ROOM -> new ChunkException.VolumeFull(id, why);
             case ChunkService.READ_ONLY -> new ChunkException.VolumeReadOnly(id, client.address().toString());
@@ -142,7 +142,7 @@ public final class OtherNodeVolume implements ChunkVolume {
         };
     }
 
-    /** The node is not this one's to close. */
+    /** Does nothing, because the remote node owns the volume. */
     @Override
     public void close() {}
 
@@ -267,7 +267,7 @@ public final class OtherNodeVolume implements ChunkVolume {
 
         private void receive(NodeClient.Answer answer, ByteBuffer buffer) throws IOException {
             if (answer.body().fill(buffer) < buffer.limit()) {
-                throw new IOException("the chunk ends early");
+                throw new IOException("the chunk is truncated");
             }
             if (++nextBlock == endBlock) {
                 // The connection is reused only if the end of the response has been read.
@@ -283,7 +283,7 @@ public final class OtherNodeVolume implements ChunkVolume {
             }
         }
 
-        /** Its file is elsewhere. */
+        /** Returns empty, because a remote file cannot be sent with zero copy. */
         @Override
         public Optional<FileStretch> stretch(long offset, int wanted) {
             return Optional.empty();

@@ -10,13 +10,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import io.spillway.cluster.api.object.ObjectContent.FileStretch;
 
 /**
- * A chunk file that is open for those who send stretches of it: for as long as one of them, or the chunk's reader, has
- * need of it. No reader reads through it, since Java closes a channel whose thread is interrupted while it reads, and
- * a system call of a sender may then meet another file under the same descriptor.
+ * A reference-counted chunk file for zero-copy sending. Readers use a separate channel: Java closes a channel when a
+ * reading thread is interrupted, and a sender could then hit another file under the reused descriptor.
  */
 final class SentFile implements AutoCloseable {
     private final FileChannel file;
-    /** The reader and each stretch. */
+    /** Counts the reader and each open file region. */
     private final AtomicInteger users = new AtomicInteger(1);
     private final AtomicBoolean left = new AtomicBoolean();
 
@@ -29,7 +28,7 @@ final class SentFile implements AutoCloseable {
         return new Stretch(offset, length);
     }
 
-    /** The reader has no more need of it. */
+    /** Releases the reader's reference. */
     @Override
     public void close() {
         if (left.compareAndSet(false, true)) {

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
 final class SharedSync {
     /** A sync of the file system takes about four flushes, so fewer files are synced one by one. */
     static final int FEW = 4;
-    /** A batch of bulk writes waits for no more. */
+    /** A batch of bulk writes stops gathering at this size. */
     static final int ENOUGH = 96;
     /** Bulk writers that pause for this long are taken to be all waiting here. */
     static final Duration PAUSE = Duration.ofMillis(20);

@@ -19,12 +19,12 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.spillway.cluster.api.file.FileTrees;
 
-/** The operating system's files. */
+/** Implements {@link Disk} on the real file system. */
 final class SystemDisk implements Disk {
     private static final Set<OpenOption> DIRECT_WRITE = direct(StandardOpenOption.WRITE);
     private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
 
-    /** By path, one for each volume: looking one up reads the whole mount table, asking it is one system call. */
+    /** Caches each volume's file store, because a lookup reads the whole mount table. */
     private final Map<Path, FileStore> stores = new ConcurrentHashMap<>();
 
     @Override

@@ -12,7 +12,7 @@ import io.spillway.cluster.chunk.ChunkVolume.VolumeStatus;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Whether a volume takes writes, and what a failed step on its files means. */
+/** Tracks whether a volume is writable, and classifies its I/O errors. */
 final class VolumeGate {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeGate.class);
 
@@ -32,7 +32,7 @@ final class VolumeGate {
     void requireWritable() throws ChunkException {
         switch (state.get()) {
             case VolumeStatus.State.Serving _ -> {
-                // The usual case.
+                // The volume is writable.
             }
             case VolumeStatus.State.ReadOnly _ -> throw new ChunkException.VolumeReadOnly(volume, root.toString());
             case VolumeStatus.State.Fenced fenced -> throw new ChunkException.VolumeFailed(volume,
@@ -44,13 +44,13 @@ final class VolumeGate {
         close(new VolumeStatus.State.ReadOnly(reason));
     }
 
-    /** A sync or what it rests on failed: nothing is tried again. */
+    /** Fences the volume after a failed sync or direct write, which must never be retried. */
     ChunkException fence(String step, IOException cause) {
         close(new VolumeStatus.State.Fenced(step + ": " + cause));
         return new ChunkException.VolumeFailed(volume, step, cause);
     }
 
-    /** The first reason stays, but for a fence, which is the graver one. */
+    /** Stops writes. The first reason is kept, except that fencing overrides read-only. */
     private void close(VolumeStatus.State reason) {
         VolumeStatus.State before = state.getAndUpdate(now -> switch (now) {
             case VolumeStatus.State.Serving _ -> reason;
@@ -58,11 +58,11 @@ final class VolumeGate {
             case VolumeStatus.State.Fenced _ -> now;
         });
         if (before instanceof VolumeStatus.State.Serving) {
-            LOG.error("Volume {} at {} takes no more writes: {}", volume, root, reason);
+            LOG.error("Volume {} at {} no longer accepts writes: {}", volume, root, reason);
         }
     }
 
-    /** What a failed step other than a sync means. */
+    /** Translates an I/O error other than a failed sync. */
     ChunkException failed(String step, IOException cause) {
         if (cause instanceof ClosedByInterruptException) {
             return new ChunkException.VolumeFailed(volume, step + " was interrupted", cause);

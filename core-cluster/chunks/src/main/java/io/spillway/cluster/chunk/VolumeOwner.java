@@ -7,7 +7,7 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
 
-/** Whose volumes a node opens: its own and those that it has adopted from lost nodes, of its own cluster. */
+/** Decides which volumes a node may open: its own, and those adopted from lost nodes of its cluster. */
 public record VolumeOwner(ClusterId cluster, NodeId node, Set<VolumeId> adopted) {
 
     void require(Path root, VolumeIdentity identity) throws ChunkException.VolumeRefused {
@@ -21,6 +21,9 @@ public record VolumeOwner(ClusterId cluster, NodeId node, Set<VolumeId> adopted)
         }
     }
 
-    /** Whose volume it is; kept in a file on the volume, so that an empty mount point is not taken for it. */
+    /**
+     * Identifies a volume and its owner. It is stored on the volume, so that an empty mount point is not mistaken for
+     * it.
+     */
     public record VolumeIdentity(ClusterId cluster, NodeId node, VolumeId volume) {}
 }

@@ -37,12 +37,10 @@ import io.spillway.cluster.conscience.Scoring.Statistics;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry of services: nodes, and their volumes. This node's own volumes are the same while it runs, and those of other nodes are
- * known as those last told. Scores follow what happens: they fall at once, and rise slowly, so that one that comes and goes is used
- * little.
+ * The registry of nodes and volumes, with their scores. Local volumes are fixed at startup; remote ones are known from
+ * their nodes' last reports. Scores fall at once and recover slowly, so a flapping service gets little traffic.
  */
 public final class Conscience {
-    /** The best score. */
     public static final int MAX = 100;
     /** The state of another node's volume while that node is silent. */
     public static final VolumeStatus.State SILENT = new VolumeStatus.State.Fenced("its node does not answer");
@@ -57,7 +55,7 @@ public final class Conscience {
     private volatile Set<VolumeId> lost;
     private volatile boolean recovered;
     private volatile Map<VolumeId, VolumeRecord> volumes;
-    /** All of them, this one among them; none while this node is alone. */
+    /** All nodes, including this one; empty on a standalone node. */
     private volatile Map<NodeId, OtherNode> nodes = Map.of();
     private volatile Map<String, Mark> marks = Map.of();
     /** Volumes that have been out of service for a while, though their node answers. */
@@ -69,10 +67,8 @@ public final class Conscience {
     private List<NodeScore> nodeScores = List.of();
 
     /**
-     * Knows this node's volumes.
-     *
-     * @param self what the configuration says of this node
-     * @param lost volumes that are given up; one that is found again after all is no longer lost
+     * @param self this node's configured properties
+     * @param lost the volumes declared lost; one that reappears no longer counts as lost
      */
     public Conscience(Collection<? extends ChunkVolume> volumes, NodeFacts self, Scoring scoring, Set<VolumeId> lost,
             InstantSource clock) {
@@ -91,20 +87,20 @@ public final class Conscience {
     }
 
     /**
-     * What is known of a node.
+     * A node's last known status.
      *
-     * @param facts as it last told them; empty if it has not since this node started
-     * @param behind entries of the log that it lacks
-     * @param answers whether it has told them in the last seconds
-     * @param isAway whether it has been silent for so long that its copies are made anew
+     * @param facts its last report; empty if there has been none since this node started
+     * @param behind its lag in log entries
+     * @param answers whether it reported in the last few seconds
+     * @param isAway whether it has been unreachable for so long that its replicas are rebuilt
      */
     public record OtherNode(Optional<NodeFacts> facts, long behind, boolean answers, boolean isAway) {}
 
     /**
-     * Tells of the other nodes.
+     * Updates the known nodes and remote volumes.
      *
-     * @param others their volumes, those of nodes that are away too
-     * @param all the nodes, this one among them
+     * @param others the remote volumes, including those of offline nodes
+     * @param all all nodes, including this one
      */
     @SuppressWarnings("ReferenceEquality") // a new connection to a volume starts a new record
     public synchronized void others(Collection<? extends ChunkVolume> others, Map<NodeId, OtherNode> all) {
@@ -118,7 +114,7 @@ public final class Conscience {
         refresh(clock.instant());
     }
 
-    /** What this node tells others. */
+    /** Returns the status that this node reports to its peers. */
     public NodeFacts facts() {
         Map<VolumeId, VolumeStatus> states = new HashMap<>();
         own.forEach(volume -> states.put(volume.id(), volume.status()));
@@ -129,7 +125,7 @@ public final class Conscience {
                 states);
     }
 
-    /** Takes over what operators have said of services, by their ids. */
+    /** Replaces the operators' marks, which are keyed by node or volume ID. */
     public synchronized void marked(Map<String, Mark> now) {
         if (!marks.equals(now)) {
             marks = Map.copyOf(now);
@@ -137,17 +133,20 @@ public final class Conscience {
         }
     }
 
-    /** What an operator has said of a volume or node. */
+    /** Returns the operator's lock, drain or loss mark on a volume or node. */
     public Optional<Mark> mark(Object id) {
         return Optional.ofNullable(marks.get(id.toString()));
     }
 
-    /** Whether this node is alone with one volume, and misses no other. A recovered cluster's survivor may. */
+    /**
+     * Returns whether there is exactly one node and one volume, and none is missing. False for the survivor of a
+     * recovered cluster, which may be missing some.
+     */
     public boolean hasOneVolume() {
         return nodes() == 1 && volumes.size() == 1 && self.absent().isEmpty() && (nodes.isEmpty() || !recovered);
     }
 
-    /** How many nodes there are, also those that are away. */
+    /** Returns the number of nodes, including offline ones. */
     public int nodes() {
         return Math.max(1, nodes.size());
     }
@@ -169,7 +168,7 @@ public final class Conscience {
         return known == null || known.answers;
     }
 
-    /** Whether a node was taken out, with all that it had. */
+    /** Returns whether a node has been removed from the cluster. */
     public boolean isGone(NodeId node) {
         return !nodes.isEmpty() && !nodes.containsKey(node);
     }
@@ -186,7 +185,7 @@ public final class Conscience {
         return files.stream().map(this::located).toList();
     }
 
-    /** Whether a copy can be counted on: its node and volume are there, or were a moment ago. */
+    /** Returns whether a replica counts towards redundancy: its node and volume are online, or were until recently. */
     public boolean isGood(ChunkReplica stored) {
         ChunkReplica replica = located(stored);
         OtherNode node = nodes.get(replica.node());
@@ -195,7 +194,10 @@ public final class Conscience {
                 && (volumes.containsKey(replica.volume()) || isUnheard(replica.node(), node));
     }
 
-    /** Whether a copy that is not good may be so again: its node is only away, or its disk has failed or is absent. */
+    /**
+     * Returns whether an unavailable replica may come back, because its node is only offline or its disk is failed or
+     * absent.
+     */
     public boolean mayReturn(ChunkReplica stored) {
         ChunkReplica replica = located(stored);
         OtherNode node = nodes.get(replica.node());
@@ -210,18 +212,18 @@ public final class Conscience {
                 .isPresent();
     }
 
-    /** Which volumes such a node has is not known here yet. */
+    /** Returns whether a peer has not reported its volumes yet. */
     private boolean isUnheard(NodeId id, @Nullable OtherNode node) {
         return node != null && node.facts.isEmpty() && own.stream().noneMatch(one -> one.node().equals(id));
     }
 
-    /** Whether a copy is to go elsewhere, though it is good. */
+    /** Returns whether a replica's volume or node is draining. */
     public boolean isLeaving(ChunkReplica replica) {
         return Stream.of(mark(replica.volume()), mark(located(replica).node())).flatMap(Optional::stream)
                 .anyMatch(Mark.Draining.class::isInstance);
     }
 
-    /** When this text changes, copies may have to be made or moved. */
+    /** Returns a text that changes whenever replicas may need rebuilding or moving. */
     public String state() {
         List<VolumeScore> _ = scores();
         return nodes.keySet().stream().map(NodeId::toString).sorted().toList() + " without "
@@ -233,7 +235,6 @@ public final class Conscience {
                         .map(Object::toString).sorted().toList();
     }
 
-    /** The volumes of this node. */
     public List<ChunkVolume> own() {
         return own;
     }
@@ -246,7 +247,7 @@ public final class Conscience {
         return Math.clamp(heap < 256 << 20 ? 0 : Math.min(wanted, heap >> 21), 16, 512);
     }
 
-    /** The volume with this id, if it is one of this node's, or of another one that is known. */
+    /** Finds a local or known remote volume. */
     public Optional<ChunkVolume> volume(VolumeId id) {
         return Optional.ofNullable(volumes.get(id)).map(record -> record.volume);
     }
@@ -260,7 +261,7 @@ public final class Conscience {
                         "no node has it now; start its node, or configure it there again"));
     }
 
-    /** Copies on this node first, then those that are best to read from. */
+    /** Sorts replicas for reading: local ones first, then by read score. */
     public List<ChunkReplica> nearestFirst(List<ChunkReplica> replicas) {
         if (replicas.size() < 2 || nodes.isEmpty()) {
             return replicas;
@@ -287,13 +288,16 @@ public final class Conscience {
         return lost.contains(id) && !volumes.containsKey(id);
     }
 
-    /** Whether too few of a metachunk's files are good or may be so again. What a restore could not bring has a list of its own. */
+    /**
+     * Returns whether too few of a metachunk's files are available or may return. Losses from a restore are listed
+     * separately and do not count.
+     */
     public boolean areAllLost(List<ChunkReplica> replicas) {
         return !new Location.Local(replicas)
                 .survivesOn(copy -> isGood(copy) || mayReturn(copy) || wentBeforeRestore(copy.volume()));
     }
 
-    /** Whether bytes were at this place alone, and went with a node that was restored without them. */
+    /** Returns whether the location's only data was on lost volumes, or was inline and not restored. */
     public boolean isLost(Location location) {
         return switch (location) {
             case Location.Local local -> !local.survivesOn(file -> !isLost(file.volume()));
@@ -306,7 +310,7 @@ public final class Conscience {
         return volumes.values().stream().map(record -> record.volume).toList();
     }
 
-    /** All volumes with their scores of the last second. */
+    /** Returns all volumes' scores, at most one second old. */
     public synchronized List<VolumeScore> scores() {
         Instant now = clock.instant();
         if (Duration.between(asked, now).compareTo(FRESH) >= 0) {
@@ -315,7 +319,7 @@ public final class Conscience {
         return scores;
     }
 
-    /** Empty if the volume is unknown. */
+    /** Returns a volume's score, or empty if the volume is unknown. */
     public synchronized Optional<VolumeScore> scoreOf(VolumeId volume) {
         List<VolumeScore> _ = scores();
         return Optional.ofNullable(scoresById.get(volume));
@@ -325,7 +329,7 @@ public final class Conscience {
         return !own.isEmpty() && own.getFirst().node().equals(node);
     }
 
-    /** All nodes with their scores of the last second. */
+    /** Returns all nodes' scores, at most one second old. */
     public synchronized List<NodeScore> nodeScores() {
         List<VolumeScore> _ = scores();
         return nodeScores;
@@ -338,29 +342,32 @@ public final class Conscience {
         refresh(now);
     }
 
-    /** Whether all nodes have told of their volumes, or have been away for long. */
+    /** Returns whether every node has reported its volumes or is long offline. */
     public boolean isComplete() {
         return nodes.values().stream().allMatch(node -> node.facts.isPresent() || node.isAway);
     }
 
     /**
-     * A metachunk of which a reader has found a copy damaged or missing.
+     * A metachunk in which a reader found a corrupt or missing replica.
      *
-     * @param owner the version's id
+     * @param owner the version's ID
      */
     public record Doubt(ContainerRef container, String owner, int index) {
-        /** In place of an index: the version fails authentication, although its checksums hold. No scrub can confirm or clear that. */
+        /**
+         * Used as an index, this means that the version fails authentication although its checksums match. No scrub can
+         * confirm or clear that.
+         */
         public static final int TAMPERED = -1;
     }
 
-    /** Has the copies of a metachunk looked at soon. Those that are too many are found by the next regular look. */
+    /** Queues a metachunk for prompt verification. If the queue is full, the next scrub finds the damage. */
     public void doubt(Doubt doubt) {
         if (doubts.size() < MOST_DOUBTS) {
             doubts.add(doubt);
         }
     }
 
-    /** Those since the last call. */
+    /** Removes and returns the queued suspect metachunks. */
     public List<Doubt> doubts() {
         List<Doubt> all = List.copyOf(doubts);
         doubts.removeAll(all);
@@ -399,19 +406,19 @@ public final class Conscience {
                 mark.map(Mark::words).orElse(node.behind > 0 ? node.behind + " entries behind" : "online"));
     }
 
-    /** What a user of a volume met. */
+    /** A kind of error seen while using a volume. */
     public enum VolumeFault {
         DAMAGED_CHUNK, MISSING_CHUNK, FAILED_ACCESS
     }
 
-    /** What is remembered of one volume. */
+    /** One volume's fault history and recovering score. */
     private static final class VolumeRecord {
         private static final Duration MEMORY = Duration.ofMinutes(10);
-        /** More of them change no score, so older ones need not be kept. */
+        /** Further faults do not lower the score, so older ones are dropped. */
         private static final int KEPT_FAULTS = 5;
-        /** After a fault, a volume is as good as before in some twenty seconds. */
+        /** At this rate, a volume's score recovers from a fault in about twenty seconds. */
         private static final int RISE_A_SECOND = 5;
-        /** Time to plug a cable in again. After that, its copies are made anew on others. */
+        /** This allows time to reconnect a cable before the volume's replicas are rebuilt elsewhere. */
         private static final Duration FAILED = Duration.ofMinutes(1);
 
         private final ChunkVolume volume;
@@ -447,7 +454,7 @@ public final class Conscience {
                 recent.removeFirst();
             }
             VolumeStatus status = volume.status();
-            // Of a silent node nobody knows, and that has more time.
+            // The state of an unreachable node's volumes is unknown, and nodes have a longer grace period.
             if (!node.isSilent) {
                 fenced = status.state() instanceof VolumeStatus.State.Fenced
                         ? Objects.requireNonNullElse(fenced, now)
@@ -468,7 +475,7 @@ public final class Conscience {
                             Math.min(node.reading, mark.map(Mark::mostForReading).orElse(MAX)));
             int score = risen(fit, now);
             return new VolumeScore(volume, status, slots, node.facts, score, reading,
-                    why(node, mark, status, free) + (score < fit ? ", and rises to " + fit : ""), faults);
+                    why(node, mark, status, free) + (score < fit ? ", rising to " + fit : ""), faults);
         }
 
         private int risen(int fit, Instant now) {
@@ -481,7 +488,7 @@ public final class Conscience {
                     last = (int) Math.min(fit, last + steps);
                     since = now;
                 }
-                // Nobody has to wait for the first step.
+                // A recovered volume accepts writes immediately.
                 last = Math.max(1, last);
             }
             return last;
@@ -506,14 +513,14 @@ public final class Conscience {
     }
 
     /**
-     * How fit a volume is.
+     * A volume's fitness for writes and reads.
      *
-     * @param slots its names
-     * @param node what its node tells of itself
-     * @param score for new chunks, 0 (takes none) to 100
-     * @param reading the same for reads
-     * @param why the scores are as they are
-     * @param faults counted since the node started
+     * @param slots the labels by which storage policies select it
+     * @param node its node's last report
+     * @param score the write score, from 0 (no writes) to 100
+     * @param reading the read score
+     * @param why the explanation of the scores
+     * @param faults the counts since this node started
      */
     public record VolumeScore(ChunkVolume volume, VolumeStatus status, Set<String> slots, NodeFacts node, int score,
             int reading, String why, Map<VolumeFault, Long> faults) {
@@ -523,7 +530,7 @@ public final class Conscience {
         }
     }
 
-    /** How fit a node is. Its volumes are no better. */
+    /** A node's write and read scores, which cap those of its volumes. */
     public record NodeScore(NodeId node, NodeFacts facts, int writing, int reading, boolean isSilent, String why) {}
 
     /** The volumes that were abandoned, or did not come with a restore. */

@@ -1,8 +1,8 @@
 package io.spillway.cluster.conscience;
 
-/** What an operator has said of a node or a volume. */
+/** An administrative state that an operator has set on a node or volume. */
 public sealed interface Mark {
-    /** Its score is not above this one, whatever the formula says. */
+    /** Caps the score, whatever the formula yields. */
     record Locked(int most) implements Mark {
         public Locked {
             if (most < 0 || most > Conscience.MAX) {
@@ -12,16 +12,16 @@ public sealed interface Mark {
     }
 
     /**
-     * It takes nothing new, and what is on it goes elsewhere.
+     * The node or volume accepts no new data, and its data is moved off.
      *
-     * @param forGood whether a node leaves the others when it is empty
+     * @param forGood whether the node leaves the cluster once it is empty
      */
     record Draining(boolean forGood) implements Mark {}
 
-    /** A volume that will not come back: what it had is made anew from other copies. */
+    /** The volume will not return, so its data is rebuilt from other replicas. */
     record Lost() implements Mark {}
 
-    /** As it is kept. */
+    /** Returns the stored form. */
     default String text() {
         return switch (this) {
             case Locked(int most) -> "locked " + most;
@@ -40,22 +40,19 @@ public sealed interface Mark {
         };
     }
 
-    /** How high the score for new bytes can be. */
     default int mostForWriting() {
         return this instanceof Locked(int most) ? most : 0;
     }
 
-    /** How high the score for reading can be. */
     default int mostForReading() {
         return this instanceof Locked(int most) ? most : Conscience.MAX;
     }
 
-    /** For people. */
     default String words() {
         return switch (this) {
             case Locked(int most) -> "locked at " + most + " by an operator";
-            case Draining(boolean forGood) -> forGood ? "being emptied, and leaves then" : "being emptied";
-            case Lost _ -> "given up as lost";
+            case Draining(boolean forGood) -> forGood ? "draining, then leaves the cluster" : "draining";
+            case Lost _ -> "declared lost";
         };
     }
 }

@@ -19,7 +19,7 @@ import io.spillway.cluster.chunk.ChunkVolume.VolumeStatus;
 import io.spillway.cluster.chunk.ChunkVolume.VolumeStatus.State;
 
 /**
- * What a node tells of itself and its volumes, every second. Its text is a line for the node and one for each volume:
+ * The status of a node and its volumes, which it reports every second. Its text is a line for the node and one for each volume:
  *
  * <pre>
  *   CPU LOCATION TAG=VALUE,... POLICIES
@@ -38,13 +38,13 @@ public record NodeFacts(int cpu, String location, Map<String, String> tags, Map<
         Map<VolumeId, String> folders, Map<VolumeId, VolumeStatus> volumes, List<String> absent, String policies) {
     /** How slots, tags and the parts of a location are named. */
     public static final String NAME = "[a-z0-9][a-z0-9_-]{0,31}";
-    /** In the place of an empty word. */
+    /** The placeholder for an empty field. */
     private static final String NONE = "-";
     private static final String ABSENT = "absent";
 
     public static final NodeFacts NOTHING = new NodeFacts(0, "", Map.of(), Map.of(), Map.of(), Map.of());
 
-    /** Of a node that lacks nothing. */
+    /** Creates the report of a node with no absent volumes. */
     public NodeFacts(int cpu, String location, Map<String, String> tags, Map<VolumeId, Set<String>> slots,
             Map<VolumeId, String> folders, Map<VolumeId, VolumeStatus> volumes) {
         this(cpu, location, tags, slots, folders, volumes, List.of(), "");
@@ -58,12 +58,12 @@ public record NodeFacts(int cpu, String location, Map<String, String> tags, Map<
         absent = List.copyOf(absent);
     }
 
-    /** The same at another moment. */
+    /** Returns this report with the current CPU load and volume states. */
     NodeFacts now(int busy, Map<VolumeId, VolumeStatus> states) {
         return new NodeFacts(busy, location, tags, slots, folders, states, absent, policies);
     }
 
-    /** The place of the node at a level of its location; empty if it is not said. */
+    /** Returns the first {@code level} parts of the node's location; empty if they are not configured. */
     public String place(int level) {
         List<String> names = Arrays.asList(location.split("[.]", -1));
         return names.size() < level ? "" : String.join(".", names.subList(0, level));

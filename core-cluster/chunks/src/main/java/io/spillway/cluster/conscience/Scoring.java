@@ -8,9 +8,8 @@ import java.util.Set;
 
 import io.spillway.policy.language.Formula;
 
-/** How statistics of a service become its scores, from 0 to 100. Others than the usual formulas are run by cel-java. */
+/** Computes scores from 0 to 100 for nodes and volumes. Custom formulas are evaluated by cel-java. */
 public final class Scoring {
-    /** How it is without any configuration. */
     public static final Scoring USUAL = new Scoring(Map.of());
 
     private static final String OF_VOLUMES = "free faults cpu slots location tags";
@@ -19,7 +18,7 @@ public final class Scoring {
     private final Map<Score, String> texts = new EnumMap<>(Score.class);
     private final Map<Score, Formula> formulas = new EnumMap<>(Score.class);
 
-    /** The scores that there are. */
+    /** The kinds of score, each with its default formula and variables. */
     public enum Score {
         VOLUME_WRITE("free > 20 * faults ? free - 20 * faults : 1", Scoring.OF_VOLUMES), VOLUME_READ(
                 "faults < 5 ? 100 - 20 * faults : 1", Scoring.OF_VOLUMES), NODE_WRITE("100",
@@ -34,14 +33,13 @@ public final class Scoring {
             this.names = List.of(names.split(" ", -1));
         }
 
-        /** The formula without any configuration. */
         public String usual() {
             return usual;
         }
     }
 
     /**
-     * What a formula may name.
+     * Holds the variables that a scoring formula may use.
      *
      * @param free percent of a volume's space
      * @param faults that were met on a volume in the last ten minutes
@@ -82,7 +80,7 @@ public final class Scoring {
         return texts.hashCode();
     }
 
-    /** Whether a formula may ask how busy a node is. */
+    /** Returns whether all formulas are the defaults, which do not need the CPU load. */
     boolean isUsual() {
         return formulas.isEmpty();
     }

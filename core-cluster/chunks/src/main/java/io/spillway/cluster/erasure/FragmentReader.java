@@ -189,7 +189,7 @@ public final class FragmentReader implements ChunkReader {
         return new ChunkException.CorruptChunk(file.volume(), file.chunk(), what);
     }
 
-    /** One fragment's file. */
+    /** Tracks the reader and the failures of one fragment file. */
     private final class Source {
         private final ChunkReplica file;
         private final int index;

@@ -3,20 +3,20 @@ package io.spillway.cluster.placement;
 import java.util.Optional;
 
 import io.spillway.cluster.api.location.ErasureCode;
-/** What is made of a metachunk so that it outlives a volume. */
+/** A redundancy scheme: replication or erasure coding. */
 public sealed interface DataSecurity {
     /** How many volumes a metachunk needs. */
     int volumes();
 
-    /** How many of them are enough for a write when others are away. What is missing is made up for later. */
+    /** Returns the minimum number of volumes that a write needs. Repair adds the rest later. */
     int least();
 
-    /** Empty for whole copies. */
+    /** Returns the erasure code; empty for replication. */
     default Optional<ErasureCode> code() {
         return this instanceof Erasure(ErasureCode code) ? Optional.of(code) : Optional.empty();
     }
 
-    /** How many of the files a reader needs. */
+    /** Returns how many replicas or fragments a read needs. */
     default int needed() {
         return code().map(ErasureCode::data).orElse(1);
     }
@@ -26,7 +26,7 @@ public sealed interface DataSecurity {
         return code().map(ErasureCode::parity).orElse(1);
     }
 
-    /** The same bytes on this many distinct volumes. */
+    /** Stores a full replica on each of {@code count} distinct volumes. */
     record Copies(int count) implements DataSecurity {
         /** More copies than this cost more than they protect; erasure codes are for that. */
         public static final int MAX = 8;
@@ -43,7 +43,7 @@ public sealed interface DataSecurity {
             return count;
         }
 
-        /** One that is lost with its node would be no copy at all. */
+        /** A replicated write needs at least two replicas, so that it survives the loss of a node. */
         @Override
         public int least() {
             return count == 1 ? 1 : Math.max(2, count - 1);

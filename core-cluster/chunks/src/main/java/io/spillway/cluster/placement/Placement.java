@@ -32,7 +32,10 @@ public final class Placement {
     /** A write keeps one copy on its own node while that scores nearly as well as the best, which saves a transfer. */
     private static final int LOCAL_MARGIN = 2;
 
-    /** A write chooses among so many random volumes and its own, so that its work does not grow with the cluster. */
+    /**
+     * A write chooses among this many random volumes plus the local ones, so that its cost does not grow with the
+     * cluster.
+     */
     private static final int SAMPLE = 96;
 
     private final Conscience conscience;
@@ -44,12 +47,11 @@ public final class Placement {
     }
 
     /**
-     * Volumes for one metachunk, as many as its data security asks for, or as many as {@link DataSecurity#least} if others are
-     * away.
+     * Chooses volumes for one metachunk: as many as the policy wants, and at least {@link DataSecurity#least}.
      *
-     * @param avoided volumes that this write has already found wanting
-     * @throws ObjectStoreException.InsufficientStorage if too few volumes take writes
-     * @throws ObjectStoreException.Unavailable if that may be over in a moment, since a node does not answer
+     * @param avoided the volumes on which this write already failed
+     * @throws ObjectStoreException.InsufficientStorage if too few volumes are writable
+     * @throws ObjectStoreException.Unavailable if the cause may be a briefly unreachable node
      */
     public List<ChunkVolume> place(StoragePolicy policy, Set<VolumeId> avoided) throws ObjectStoreException {
         Places places = forWrite(policy, avoided, policy.security().volumes() > 1);
@@ -91,7 +93,7 @@ public final class Placement {
                 .anyMatch(score -> score.score() > 0 && !conscience.own().contains(score.volume()));
     }
 
-    /** As many volumes as the policy wants, or as many as qualify. */
+    /** Chooses as many volumes as the policy requires, or fewer if not enough qualify. */
     public List<ChunkVolume> choose(StoragePolicy policy, Set<VolumeId> avoided) {
         return forWrite(policy, avoided, false).volumesFrom(0);
     }
@@ -128,10 +130,10 @@ public final class Placement {
     }
 
     /**
-     * Where the files of a metachunk are to be from now on.
+     * A new placement of a metachunk's files.
      *
-     * @param staying those that are there already
-     * @param fresh volumes for those that are to be made
+     * @param staying the existing files to keep
+     * @param fresh the volumes for new files
      */
     public record Arrangement(List<ChunkReplica> staying, List<ChunkVolume> fresh) {}
 
@@ -172,7 +174,7 @@ public final class Placement {
         return files.size() == policy.security().volumes() && new Places(policy).take(files).size() == files.size();
     }
 
-    /** What is chosen for one metachunk. */
+    /** The volumes selected so far for one metachunk. */
     private final class Places {
         private final StoragePolicy policy;
         private final List<VolumeScore> chosen = new ArrayList<>();
@@ -196,7 +198,7 @@ public final class Placement {
             return chosen.stream().skip(first).map(VolumeScore::volume).toList();
         }
 
-        /** Takes the files that suit, and returns them. */
+        /** Selects and returns the existing files that satisfy the policy. */
         List<ChunkReplica> take(List<ChunkReplica> present) {
             List<ChunkReplica> taken = new ArrayList<>();
             for (ChunkReplica file : present) {
@@ -252,7 +254,7 @@ public final class Placement {
             return byNode.getOrDefault(volume.volume().node(), 0);
         }
 
-        /** Whether another file is wanted, and may be there. */
+        /** Returns whether another file is needed and this volume may hold it. */
         private boolean isFree(VolumeScore volume) {
             return chosen.size() < policy.security().volumes() && !used.contains(volume.volume().id())
                     && onNodeOf(volume) < perNode

@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The storage policies of a namespace.
  *
- * @param standard of objects for which neither the request nor the container names one
- * @param together the same from {@value #ENOUGH} nodes on
+ * @param standard the default if neither the request nor the container names one
+ * @param together the default with {@value #ENOUGH} or more nodes
  */
 public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, StoragePolicyName standard,
         StoragePolicyName together) {
-    /** With so many, two copies can be on two nodes and one node be away. */
+    /** Three nodes can store two replicas while one node is offline. */
     private static final int ENOUGH = 3;
-    /** Kept once, and kept twice. */
+    /** The built-in policies with one and two replicas. */
     private static final StoragePolicyName SINGLE = new StoragePolicyName("single");
     private static final StoragePolicyName DOUBLE = new StoragePolicyName("double");
 
@@ -39,17 +39,17 @@ public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, St
         }
     }
 
-    /** The same policy however many nodes there are. */
+    /** Uses one default policy for any number of nodes. */
     public StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, StoragePolicyName standard) {
         this(policies, standard, standard);
     }
 
-    /** Those that are always there: {@code single} and {@code double}. */
+    /** Returns the built-in policies, {@code single} and {@code double}. */
     public static Map<StoragePolicyName, StoragePolicy> builtIn() {
         return Map.of(SINGLE, StoragePolicy.copies(1), DOUBLE, StoragePolicy.copies(2));
     }
 
-    /** One copy, and two as soon as there are enough nodes. */
+    /** Returns the built-in policies, defaulting to one replica, and to two once there are enough nodes. */
     public static StoragePolicies single() {
         return new StoragePolicies(builtIn(), SINGLE, DOUBLE);
     }
@@ -76,7 +76,7 @@ public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, St
                 .map(policy -> policy.getKey().value()).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** The policy of objects for which nobody names one. */
+    /** Returns the default policy for a cluster of this size. */
     public StoragePolicyName standard(int nodes) {
         return nodes >= ENOUGH ? together : standard;
     }
@@ -91,7 +91,7 @@ public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, St
         return security.volumes();
     }
 
-    /** The same for the same policies, by which nodes find out whether they have others. */
+    /** Returns a checksum by which nodes detect that their policies differ. */
     public String digest() {
         CRC32C crc = new CRC32C();
         crc.update((standard + " " + together + " " + policies.entrySet().stream()
@@ -99,10 +99,9 @@ public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, St
         return HexFormat.of().toHexDigits((int) crc.getValue());
     }
 
-    /** One of them, as a write uses it. */
+    /** A storage policy with its name. */
     public record Chosen(StoragePolicyName name, StoragePolicy policy) {}
 
-    /** The policy of this name, if there is one. */
     public Optional<StoragePolicy> find(StoragePolicyName name) {
         return Optional.ofNullable(policies.get(name));
     }
@@ -124,11 +123,10 @@ public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, St
     }
 
     /**
-     * The policy of an object that comes from another site. What is standard there may ask for fewer copies than here, or for more than this
-     * site has nodes.
+     * Chooses the policy of an object from another site, whose default may be too weak here or need too many nodes.
      *
-     * @param there by which the other site keeps the object
-     * @param container whose policy both sites have
+     * @param there the object's policy at the other site
+     * @param container the container's policy, which both sites share
      */
     public Chosen adopt(StoragePolicyName there, Optional<StoragePolicyName> container, int nodes)
             throws ObjectStoreException.UnknownStoragePolicy {

@@ -13,11 +13,11 @@ import io.spillway.cluster.api.location.ErasureCode;
 import io.spillway.cluster.conscience.NodeFacts;
 
 /**
- * How the bytes of objects are kept: what is made of them, and which volumes take that. Written as
- * {@code copies(3) on flash or disk, at most 1 a rack} or {@code erasure(4+2) on disk}.
+ * A redundancy scheme with its placement rules, written as {@code copies(3) on flash or disk, at most 1 a rack} or
+ * {@code erasure(4+2) on disk}.
  *
- * @param slots names of volumes; the first that have room are taken. None for all volumes
- * @param spread if not all copies may be near each other
+ * @param slots the volume labels in order of preference; empty allows all volumes
+ * @param spread the limit per failure domain
  */
 public record StoragePolicy(DataSecurity security, List<String> slots, Optional<Spread> spread) {
     private static final Pattern TEXT = Pattern
@@ -29,9 +29,9 @@ public record StoragePolicy(DataSecurity security, List<String> slots, Optional<
     }
 
     /**
-     * So many copies at most in a place of this level.
+     * Limits the replicas per failure domain.
      *
-     * @param level how many names of a location count: 1 for the site, 2 for the room in it, 3 for the rack in that
+     * @param level 1 for a site, 2 for a room, 3 for a rack
      */
     public record Spread(int most, int level) {
         private static final List<String> LEVELS = List.of("site", "room", "rack");
@@ -70,7 +70,7 @@ public record StoragePolicy(DataSecurity security, List<String> slots, Optional<
         return slots.isEmpty() || !Collections.disjoint(slots, volumeSlots);
     }
 
-    /** @throws IllegalArgumentException if the text is none; the message says what to write */
+    /** @throws IllegalArgumentException if the text is invalid; the message shows the syntax */
     public static StoragePolicy parse(String text) {
         Matcher parts = TEXT.matcher(text);
         if (!parts.matches()) {

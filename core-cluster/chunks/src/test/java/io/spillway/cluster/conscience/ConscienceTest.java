@@ -91,7 +91,7 @@ class ConscienceTest {
         assertThat(score()).as("at once").isEqualTo(1);
         pass(Duration.ofSeconds(2));
         assertThat(score()).isEqualTo(11);
-        assertThat(conscience.scores().getFirst().why()).isEqualTo("80 % free, and rises to 80");
+        assertThat(conscience.scores().getFirst().why()).isEqualTo("80 % free, rising to 80");
         pass(Duration.ofSeconds(14));
         assertThat(score()).isEqualTo(80);
     }

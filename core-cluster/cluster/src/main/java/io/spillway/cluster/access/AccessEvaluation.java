@@ -32,7 +32,7 @@ import io.spillway.policy.access.Statement;
  */
 public final class AccessEvaluation {
     public static final String BYPASS = "s3:BypassGovernanceRetention";
-    /** The owner keeps these, so that no policy locks it out for good. */
+    /** The owner always keeps these permissions, so that no policy can lock it out permanently. */
     private static final Set<String> POLICY_REPAIR = Set.of("s3:GetBucketPolicy", "s3:PutBucketPolicy",
             "s3:DeleteBucketPolicy");
     private static final Set<String> OF_INITIATOR = Set.of("s3:AbortMultipartUpload", "s3:ListMultipartUploadParts");

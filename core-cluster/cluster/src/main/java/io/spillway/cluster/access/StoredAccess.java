@@ -130,7 +130,7 @@ public final class StoredAccess implements Authoriser.Stored {
         return acl.encode(bucketOwner).filter(_ -> bucket.hasAcls());
     }
 
-    /** Also remembers the request's condition keys, if a policy may ask for them at each part. */
+    /** Returns a new upload's attributes, with the request's condition keys if a policy may need them for each part. */
     public ObjectAttributes ofNewUpload(RequestContext context, ObjectAttributes attributes)
             throws ObjectStoreException {
         ConditionKeys keys = new ConditionKeys();

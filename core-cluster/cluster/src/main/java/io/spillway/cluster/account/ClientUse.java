@@ -9,9 +9,9 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
 
-/** Allows what another authoriser does, and knows whether clients use the store just now. */
+/** An authoriser decorator that tracks whether clients are active. */
 public final class ClientUse implements Authoriser {
-    /** Whoever asks now and then is there in between too. */
+    /** A client counts as active for this long after each request. */
     private static final long LATELY = TimeUnit.SECONDS.toNanos(1);
 
     private final Authoriser next;
@@ -33,7 +33,7 @@ public final class ClientUse implements Authoriser {
         next.authorise(context, action, resource, stored);
     }
 
-    /** Another node has clients. It says so once a second. */
+    /** Records that another node has active clients, which it reports once a second. */
     public void noteElsewhere() {
         lastElsewhere = System.nanoTime();
     }
@@ -43,7 +43,7 @@ public final class ClientUse implements Authoriser {
         return System.nanoTime() - last < LATELY;
     }
 
-    /** The same for any node. Only the one that leads hears of the others. */
+    /** Returns whether any node has active clients. Only the leader gets other nodes' reports. */
     public boolean isRecent() {
         return isRecentHere() || System.nanoTime() - lastElsewhere < 2 * LATELY;
     }

@@ -17,13 +17,13 @@ import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.directory.engine.UsageDirectory;
 
 /**
- * Allows what another authoriser does, unless it would add to an account that has all that it may have. What an account
- * has is looked up once a second, and counted about once a second, so that a write costs no query; the account may be over
- * its limit by what it writes in that time and by the requests that run.
+ * An authoriser decorator that rejects writes to accounts at their quota. Usage is counted about once a second and
+ * cached for a second, so a write costs no query. An account can exceed its quota by what it writes in that time, plus
+ * running requests.
  */
 public final class QuotaCheck implements Authoriser {
     private static final long FRESH_NANOS = 1_000_000_000;
-    /** Accounts looked up at a time; past it all are looked up again. */
+    /** The cache is cleared when it reaches this size. */
     private static final int KEPT = 10_000;
 
     private final Authoriser next;
@@ -37,7 +37,7 @@ public final class QuotaCheck implements Authoriser {
             return switch (action) {
                 case WRITE_OBJECT -> bytes.or(() -> objects);
                 case BEGIN_UPLOAD -> bytes.or(() -> objects).or(() -> uploads);
-                // Its bytes are counted already.
+                // The upload's bytes are already counted.
                 case COMPLETE_UPLOAD -> objects;
                 case CREATE_CONTAINER, DELETE_CONTAINER, TAG_CONTAINER, SET_VERSIONING, SET_NOTIFICATIONS,
                         SET_LIFECYCLE, CONFIGURE_CONTAINER,
@@ -50,7 +50,7 @@ public final class QuotaCheck implements Authoriser {
         }
     }
 
-    /** @param stillRead bytes of each container that are deleted, and that somebody still reads */
+    /** @param stillRead each container's deleted bytes that are still being read */
     public QuotaCheck(Authoriser next, UsageDirectory directory, Supplier<Map<ContainerRef, Long>> stillRead) {
         this.next = next;
         this.directory = directory;
@@ -106,6 +106,6 @@ public final class QuotaCheck implements Authoriser {
                 ? Optional.empty()
                 : Optional.of("account " + account + " may have " + may + " " + what + " and has " + has + "; "
                         + (limit == Limit.UPLOADS ? "complete or abort some" : "delete some objects or abort uploads")
-                        + ", or ask the operator for more");
+                        + ", or ask the operator to raise the quota");
     }
 }

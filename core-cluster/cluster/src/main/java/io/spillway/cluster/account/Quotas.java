@@ -21,7 +21,7 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.UpkeepCommand.CorrectUsage;
 import io.spillway.cluster.directory.engine.UsageDirectory;
 
-/** What accounts and buckets hold and may hold, for operators. */
+/** Reports usage and manages the quotas of accounts and buckets. */
 public final class Quotas {
     private final UsageDirectory directory;
 
@@ -29,10 +29,10 @@ public final class Quotas {
         this.directory = directory;
     }
 
-    /** What an account holds and may hold; a limit that is absent is none. */
+    /** An account's usage and limits. An absent limit means unlimited. */
     public record AccountQuota(AccountName account, Map<Limit, Long> holds, Map<Limit, Long> may) {}
 
-    /** All accounts, by name. */
+    /** Returns the quota and usage of every account, sorted by name. */
     public List<AccountQuota> accounts() {
         return directory.accounts().stream().map(this::account).toList();
     }
@@ -42,7 +42,7 @@ public final class Quotas {
     }
 
     /**
-     * Changes limits of an account and answers what is so now. An empty value gives the account the configuration's limit.
+     * Changes an account's limits and returns the result. An empty value restores the configured default.
      *
      * @throws IllegalArgumentException if there is no such account
      */
@@ -58,15 +58,15 @@ public final class Quotas {
         return account(account);
     }
 
-    /** What each bucket holds, by account and name, about a second ago. */
+    /** Returns each bucket's usage, about one second old, sorted by account and name. */
     public List<BucketUsage> usages() {
         return directory.usages();
     }
 
     /**
-     * Counts all buckets anew, object by object, and corrects the figures that were wrong.
+     * Recounts every object of every bucket, and corrects the usage counters.
      *
-     * @return by how much they were; empty if all were right
+     * @return the corrections; empty if none was needed
      */
     public List<BucketUsage> recount() throws ObjectStoreException {
         List<BucketUsage> wrong = new ArrayList<>();
@@ -83,19 +83,19 @@ public final class Quotas {
         return wrong;
     }
 
-    /** What a bucket holds and may hold. */
+    /** Returns a bucket's usage and limits. */
     public ContainerQuota bucket(ContainerName name) throws ObjectStoreException {
         return directory.quota(find(name).ref());
     }
 
     /**
-     * Changes how many objects or bytes a bucket may hold, exactly. An empty value is any number.
+     * Sets a bucket's object or byte limit, which is enforced exactly. An empty value means unlimited.
      *
      * @throws IllegalArgumentException if another limit is named
      */
     public ContainerQuota limit(ContainerName name, Map<Limit, Optional<Long>> changes) throws ObjectStoreException {
         if (!Set.of(Limit.OBJECTS, Limit.BYTES).containsAll(changes.keySet())) {
-            throw new IllegalArgumentException("a bucket has limits of objects and bytes alone");
+            throw new IllegalArgumentException("a bucket quota can limit only objects and bytes");
         }
         ContainerQuota before = bucket(name);
         Outcome.Applied _ = directory.propose(

@@ -35,20 +35,20 @@ import io.spillway.cluster.directory.namespace.NamespaceFile.SealedKey;
 import io.spillway.keys.MasterKey;
 import org.jspecify.annotations.Nullable;
 
-/** Access keys, stored sealed in the directory and held open in memory, since every request asks for one. */
+/** Stores access keys encrypted in the directory, and caches them decrypted because every request needs one. */
 public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
-    /** Far more than people look after; each takes about half a KB of memory. */
+    /** Each key takes about half a KB of memory. */
     private static final int MOST = 10_000;
-    /** About 100 bytes each, and an entry of the small profile's log has room for 256 KiB. */
+    /** A sealed key takes about 100 bytes, and a log entry of the small profile holds 256 KiB. */
     private static final int SEALED_AT_ONCE = 1000;
 
     private final Directory directory;
     private final MasterKey master;
     private final InstantSource clock;
     private final String first;
-    /** At most {@link #MOST}. */
+    /** The decrypted keys, at most {@link #MOST}. */
     private final Remembered<OpenKey> keys;
-    /** The site whose keys these are, if it is not this one. */
+    /** Gives the site that manages a namespace's keys, if it is not this one. */
     private volatile Function<NamespaceName, Optional<String>> owner = _ -> Optional.empty();
 
     private record OpenKey(AccessKey key, KeyEntry entry, Optional<Instant> end) {
@@ -72,9 +72,9 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
     }
 
     /**
-     * Opens the keys that the directory holds.
+     * Loads the stored keys.
      *
-     * @param first the id of the key that can be neither ended nor removed, so that nobody is locked out by accident
+     * @param first the root key's ID; that key cannot be disabled or removed, which prevents a lockout
      */
     public static SealedAccessKeys open(Directory directory, Supplier<List<SealedKey>> stored, MasterKey master,
             InstantSource clock, String first) {
@@ -119,7 +119,7 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
     }
 
     private void sealAgain(Map<String, SealedSecret> secrets) {
-        Outcome.Applied _ = directory.propose(new SealAccessKeys(secrets)).appliedTo("the access keys", "sealed anew");
+        Outcome.Applied _ = directory.propose(new SealAccessKeys(secrets)).appliedTo("the access keys", "re-encrypted");
     }
 
     private static String purpose(String id) {
@@ -143,7 +143,7 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
         return known == null ? Optional.of(Instant.EPOCH) : known.end;
     }
 
-    /** A key works on every node as soon as it was made on one. */
+    /** Retries a lookup after catching up with the log, so that a new key works on every node at once. */
     private @Nullable OpenKey madeElsewhere(String id) {
         try {
             directory.awaitCurrent();
@@ -163,7 +163,7 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
     public synchronized void replace(String id, AccessKey successor, Instant end) {
         requireOwn(successor.account());
         OpenKey old = unexpired(id);
-        // One that is stopped sooner stays so: a successor gives it no longer life.
+        // Rotation never extends the life of the old key.
         Optional<Instant> sooner = old.entry.stopped().filter(end::isAfter).or(() -> Optional.of(end));
         add(successor, old.entry.expires(), Optional.of(id), sooner);
         keys.now().put(id, old.stopped(sooner));
@@ -214,18 +214,18 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
         return its.size();
     }
 
-    /** Has keys changed at another site alone, while there is one that takes the writes; they come from there. */
+    /** Rejects local key changes while another site is primary, since keys are replicated from there. */
     public void belongTo(Function<NamespaceName, Optional<String>> site) {
         owner = site;
     }
 
     private void requireOwn(AccountName account) {
         owner.apply(account.namespace()).ifPresent(site -> {
-            throw new IllegalArgumentException("access keys are those of site " + site + "; change them there");
+            throw new IllegalArgumentException("access keys are managed at site " + site + "; change them there");
         });
     }
 
-    /** The key that is to be changed. */
+    /** Returns an existing key other than the root key, or throws. */
     private OpenKey known(String id) {
         if (id.equals(first)) {
             throw new IllegalArgumentException("access key " + id
@@ -257,7 +257,7 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
         }
     }
 
-    /** A key that somebody has made, if there is any besides the first one. */
+    /** Returns the ID of a key in the namespace other than the root key, if there is one. */
     public synchronized Optional<String> made(NamespaceName namespace) {
         return list().stream().filter(key -> namespace.contains(key.account())).map(KeyEntry::id)
                 .filter(id -> !id.equals(first)).min(Comparator.naturalOrder());
@@ -271,9 +271,9 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
     }
 
     /**
-     * Has these keys and no others but the first one. What was removed goes first.
+     * Replaces these accounts' keys with the other site's, except for the root key. Removals are applied first.
      *
-     * @param accounts whose keys come from there; those of others stay as they are
+     * @param accounts selects the replicated accounts
      */
     public synchronized void takeOver(List<SharedKey> others, Predicate<AccountName> accounts) {
         Set<String> wanted = others.stream().map(key -> key.entry().id()).collect(Collectors.toSet());

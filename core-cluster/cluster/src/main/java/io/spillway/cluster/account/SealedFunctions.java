@@ -67,7 +67,7 @@ public final class SealedFunctions implements FunctionRows, SecretStore {
         }
     }
 
-    /** Empty if the row is missing or damaged. The directory reports the damage. */
+    /** Returns a row's value, or empty if it is missing or damaged. The directory reports the damage. */
     public Optional<String> intact(String name) {
         try {
             return find(name);

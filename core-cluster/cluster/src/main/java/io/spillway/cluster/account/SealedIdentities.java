@@ -34,7 +34,7 @@ import io.spillway.policy.access.AccessPolicy;
  * account's revision that it was computed from, and is refused if another change came first.
  */
 public final class SealedIdentities implements SecretStore {
-    /** In UTF-8. Sealed, it fits a log entry of the small profile. */
+    /** The limit is in UTF-8 bytes, and lets an encrypted document fit one log entry of the small profile. */
     public static final int MAX_DOCUMENT_BYTES = 96 << 10;
     private static final int MAX_BATCH_CHARACTERS = 160 << 10;
     private static final int ATTEMPTS = 10;
@@ -56,7 +56,7 @@ public final class SealedIdentities implements SecretStore {
         directory.awaitCurrentSettings();
     }
 
-    /** As {@link RegistryDirectory#awaitRecent}. */
+    /** Waits until this node's settings are recent; see {@link RegistryDirectory#awaitRecent}. */
     public void awaitRecent() throws ObjectStoreException.Unavailable {
         directory.awaitRecent();
     }
@@ -66,7 +66,10 @@ public final class SealedIdentities implements SecretStore {
         return directory.identityStamp();
     }
 
-    /** Of all accounts that have had documents; that of the others is the empty text. Read it before the documents. */
+    /**
+     * Returns the revision of each account that has had documents; all others have the empty revision. Read it before
+     * the documents.
+     */
     public Map<AccountName, String> revisions() {
         Map<AccountName, String> revisions = new TreeMap<>();
         try {
@@ -87,7 +90,10 @@ public final class SealedIdentities implements SecretStore {
         }
     }
 
-    /** Empty if any row of the account is damaged, since that row may hold a Deny. The directory reports the damage. */
+    /**
+     * Returns an account's documents, or empty if any of its rows is damaged, since that row may hold a Deny. The
+     * directory reports the damage.
+     */
     public Optional<Map<String, String>> intactDocuments(AccountName account) {
         try {
             return revision(account).equals(Optional.of(DAMAGED)) ? Optional.empty() : Optional.of(documents(account));
@@ -96,7 +102,7 @@ public final class SealedIdentities implements SecretStore {
         }
     }
 
-    /** Decrypted, by ID. */
+    /** Returns the account's decrypted documents by ID. */
     public Map<String, String> documents(AccountName account) {
         String prefix = IdentityRows.documents(account);
         Map<String, String> documents = new TreeMap<>();
@@ -126,7 +132,7 @@ public final class SealedIdentities implements SecretStore {
         return store(account, revision, documents);
     }
 
-    /** At any format level, because a secondary must not miss a revocation. */
+    /** Stores documents at any format level, because a secondary must not miss a revocation. */
     private boolean store(AccountName account, String revision, Map<String, String> documents)
             throws ObjectStoreException {
         String expected = revision;

@@ -67,7 +67,7 @@ public final class SealedTexts implements KeptTexts, SecretStore {
         return texts;
     }
 
-    /** Also lists the rows that the master key does not open. */
+    /** Lists the row names with the prefix, including rows that the master key cannot decrypt. */
     public Set<String> names(String prefix) {
         return stored.all(prefix).keySet();
     }

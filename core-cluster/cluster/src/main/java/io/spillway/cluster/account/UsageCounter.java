@@ -7,11 +7,13 @@ import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.directory.engine.UsageDirectory;
 
 /**
- * Keeps what accounts hold up to date. Each bucket's file counts what it holds in the same transaction as each change. Here
- * these figures are copied, and nothing is added up a second time, so nothing can drift.
+ * Keeps account usage current. Each bucket counts its usage in the same transaction as each change; this class only
+ * copies those totals, so they cannot drift.
  */
 public final class UsageCounter implements AutoCloseable {
-    /** So few that their files stay open between the count and its note, and that writes wait only briefly. */
+    /**
+     * Batches are small, so that container files stay open until their counts are stored and writes wait only briefly.
+     */
     private static final int CONTAINERS_AT_ONCE = 32;
     /** Every node applies every group's counts. With many groups, those that no quota needs are taken in one of so many rounds. */
     private static final int LAZY_ROUNDS = 10;
@@ -21,7 +23,7 @@ public final class UsageCounter implements AutoCloseable {
     private volatile boolean closed;
     private long rounds;
 
-    /** Rests so long between two rounds: a change costs less when many are counted together. */
+    /** @param every the pause between passes, which lets many changes be counted together */
     public UsageCounter(UsageDirectory directory, Duration every) {
         this.directory = directory.led();
         this.task = PeriodicTask.of("account-usage", every, this::round);
@@ -42,7 +44,7 @@ public final class UsageCounter implements AutoCloseable {
         task.start();
     }
 
-    /** Makes one pass over the containers that have changed, and answers how many. */
+    /** Makes one pass over the changed containers, and returns their number. */
     public int catchUp() throws ObjectStoreException {
         int total = 0;
         int counted;

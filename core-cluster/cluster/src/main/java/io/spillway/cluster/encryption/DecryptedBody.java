@@ -19,7 +19,7 @@ public final class DecryptedBody {
     private final ByteRange range;
     /** Collects the next block. */
     private final ByteBuffer stored;
-    /** Verified, and not yet returned. */
+    /** The plaintext that is verified but not yet returned. */
     private final ByteBuffer plain;
     private long block;
     private long unread;

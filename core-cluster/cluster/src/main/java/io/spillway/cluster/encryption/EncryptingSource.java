@@ -16,7 +16,7 @@ public final class EncryptingSource implements ObjectSource {
     private final ObjIntConsumer<byte[]> digest;
     private final CipherFormat format;
     private final BlockCipher cipher;
-    /** One byte more than a block tells whether the block is the last. */
+    /** The buffer holds one byte more than a block, to detect whether the block is the last. */
     private final ByteBuffer plain = ByteBuffer.allocate(CipherFormat.BLOCK + 1);
     private ByteBuffer stored = ByteBuffer.allocate(0);
     private long block;

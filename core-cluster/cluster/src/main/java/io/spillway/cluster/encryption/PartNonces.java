@@ -26,7 +26,7 @@ final class PartNonces {
         return Base64.getEncoder().encodeToString(nonce);
     }
 
-    /** Empty for an object that is one body. */
+    /** Returns a part's nonce; empty for a single-part object. */
     static String of(Envelope envelope, int index) {
         return envelope.nonces().isEmpty()
                 ? ""

@@ -25,17 +25,17 @@ import io.spillway.cluster.directory.engine.RegistryDirectory;
 import io.spillway.keys.MasterKey;
 
 /**
- * The other site, stored in the directory with its secret sealed, and held open in memory, since each write asks for the role. Every node
- * can ask, and the one that leads makes the changes.
+ * Stores the peer site with its secret encrypted, and caches it because every write checks the site's role. Any node
+ * can read it; only the leader changes it.
  */
 public final class SealedSites implements SecretStore {
     private static final String PURPOSE = "the other site";
-    /** In no address. */
+    /** A space cannot occur in a URI. */
     private static final String BETWEEN_ENDPOINTS = " ";
 
     private final RegistryDirectory directory;
     private final MasterKey master;
-    /** By namespace. The instances for all namespaces share it, and the lock. */
+    /** The peer sites by namespace. All instances share this cache and the lock. */
     private final Remembered<Site> known;
     private final Object lock;
     private final NamespaceName namespace;
@@ -78,10 +78,10 @@ public final class SealedSites implements SecretStore {
     }
 
     /**
-     * The other site of the pair; what each field means, {@link SealedSite} tells.
+     * The peer site, with the fields that {@link SealedSite} describes.
      *
-     * @param endpoints where it is called, each of which will do; none if it calls here
-     * @param secret that both share, in hexadecimal digits
+     * @param endpoints its interchangeable addresses; empty if it connects to this site
+     * @param secret the shared secret, in hexadecimal
      */
     public record Site(String name, ClusterId id, List<URI> endpoints, Secret secret, Role role, long epoch,
             List<String> buckets, Instant complete, List<String> strict) {
@@ -91,12 +91,12 @@ public final class SealedSites implements SecretStore {
             strict = List.copyOf(strict);
         }
 
-        /** A new one, of which nothing is known yet. */
+        /** Creates a newly paired site with no replication history. */
         public Site(String name, ClusterId id, List<URI> endpoints, Secret secret, Role role, long epoch) {
             this(name, id, endpoints, secret, role, epoch, List.of(), Instant.EPOCH, List.of());
         }
 
-        /** Whether no change in a bucket may pass an earlier one on its way to the other site. */
+        /** Returns whether the bucket's changes must replicate in strict order. */
         public boolean isStrict(ContainerName bucket) {
             return strict.stream().anyMatch(pattern -> Pattern.matches(
                     Pattern.quote(pattern).replace("*", "\\E.*\\Q"), bucket.local()));
@@ -123,12 +123,12 @@ public final class SealedSites implements SecretStore {
         }
     }
 
-    /** Empty if this site is alone. */
+    /** Returns the peer site; empty if this site is not paired. */
     public Optional<Site> find() {
         return Optional.ofNullable(known.now().get(namespace.value()));
     }
 
-    /** @throws IllegalStateException if another node leads */
+    /** @throws IllegalStateException if this node is not the leader */
     public void put(Site other) {
         synchronized (lock) {
             put(leading(), other);
@@ -148,9 +148,9 @@ public final class SealedSites implements SecretStore {
     }
 
     /**
-     * Changes what is known of the other site, if there is one.
+     * Updates the peer site, if there is one.
      *
-     * @throws IllegalStateException if another node leads, which may have changed it too
+     * @throws IllegalStateException if this node is not the leader
      */
     public void change(UnaryOperator<Site> change) {
         synchronized (lock) {
@@ -177,11 +177,14 @@ public final class SealedSites implements SecretStore {
         paired().forEach(each -> in(each).change(same -> same));
     }
 
-    /** The term before anything is read: what was read is what it was when the change is made. */
+    /**
+     * Returns this leader's term. Call it before reading, so that a change of leader rejects an update based on stale
+     * state.
+     */
     private long leading() {
         long term = directory.term();
         if (!directory.leads()) {
-            throw new IllegalStateException("another node leads now, and decides over the other site; try again");
+            throw new IllegalStateException("this node is no longer the leader, and cannot change the site pairing; try again");
         }
         return term;
     }

@@ -22,13 +22,12 @@ import io.spillway.cluster.directory.Remembered;
 import io.spillway.cluster.directory.SealedTarget;
 import io.spillway.keys.MasterKey;
 
-/** Targets, stored in the directory with their credentials sealed and held open in memory. */
+/** Stores targets in the directory with encrypted credentials, and caches them decrypted. */
 public final class SealedTargets implements TargetRecords, SecretStore {
     private final Directory directory;
     private final MasterKey master;
-    /** As many as there are targets. */
     private final Remembered<TargetRecord> targets;
-    /** One put at a time, so that memory is told of them in the order of the log. */
+    /** Serialises changes, so that the cache is updated in log order. */
     private final ReentrantLock putting = new ReentrantLock();
 
     private SealedTargets(Directory directory, Supplier<List<SealedTarget>> stored, MasterKey master) {
@@ -115,7 +114,10 @@ public final class SealedTargets implements TargetRecords, SecretStore {
                 .appliedTo("target " + target.name(), "stored");
     }
 
-    /** Seals or opens each credential for its own place, so that one cannot stand in for another. */
+    /**
+     * Encrypts or decrypts each credential with its name and target as associated data, so that credentials cannot be
+     * swapped.
+     */
     private static <A, B> Map<String, B> eachFor(String target, Map<String, A> credentials,
             BiFunction<A, String, B> crypt) {
         Map<String, B> result = new HashMap<>();

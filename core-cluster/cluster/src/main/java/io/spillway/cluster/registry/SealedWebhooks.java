@@ -23,13 +23,12 @@ import io.spillway.cluster.directory.SealedWebhook;
 import io.spillway.cluster.directory.engine.RegistryDirectory;
 import io.spillway.keys.MasterKey;
 
-/** Webhooks, stored in the directory with their addresses and tokens sealed, and held open in memory. */
+/** Stores webhooks in the directory with encrypted URLs and tokens, and caches them decrypted. */
 public final class SealedWebhooks implements SecretStore {
     private final RegistryDirectory directory;
     private final MasterKey master;
-    /** As many as there are webhooks. */
     private final Remembered<Webhook> webhooks;
-    /** One change at a time, so that memory is told of them in the order of the log. */
+    /** Serialises changes, so that the cache is updated in log order. */
     private final ReentrantLock changing = new ReentrantLock();
 
     private SealedWebhooks(RegistryDirectory directory, MasterKey master) {
@@ -51,13 +50,13 @@ public final class SealedWebhooks implements SecretStore {
     }
 
     /**
-     * Somebody who is told of events.
+     * An HTTP endpoint for event notifications.
      *
-     * @param name what a bucket's rules call it: 1 to 63 letters, digits, - and _
-     * @param account whose buckets may name it; empty if all may
-     * @param url stored sealed, since many addresses hold a secret; people see {@link #shownUrl}
-     * @param inside whether its address may be inside the network
-     * @param token that each message carries; stored sealed
+     * @param name its name in bucket rules: 1 to 63 letters, digits, - and _
+     * @param account the only account that may use it; empty for all
+     * @param url stored encrypted, since URLs often hold secrets; users see {@link #shownUrl}
+     * @param inside whether a private network address is allowed
+     * @param token sent with each message; stored encrypted
      */
     public record Webhook(String name, Optional<AccountName> account, URI url, boolean inside,
             Optional<Secret> token) {
@@ -74,7 +73,7 @@ public final class SealedWebhooks implements SecretStore {
             }
         }
 
-        /** Its address without what may be secret: scheme, host and port. */
+        /** Returns only the scheme, host and port, since the rest of the URL may be secret. */
         public String shownUrl() {
             return url.getScheme() + "://" + url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort()) + "/…";
         }
@@ -89,7 +88,7 @@ public final class SealedWebhooks implements SecretStore {
         return Optional.ofNullable(webhooks.now().get(name));
     }
 
-    /** All of them, by name. */
+    /** Lists all webhooks in name order. */
     public List<Webhook> list() {
         return List.copyOf(webhooks.now().values());
     }
@@ -105,7 +104,7 @@ public final class SealedWebhooks implements SecretStore {
         }
     }
 
-    /** Forgets a webhook. Whoever asks has made sure that no bucket's rules name it. */
+    /** Removes a webhook. The caller must ensure that no bucket rule uses it. */
     public void remove(String name) {
         changing.lock();
         try {
@@ -137,12 +136,12 @@ public final class SealedWebhooks implements SecretStore {
                 webhook.token().map(token -> master.seal(token, tokenOf(webhook.name()))))));
     }
 
-    /** Keeps in the list what a webhook will never get. */
+    /** Records an event that will never be delivered to the webhook. */
     public void miss(String name, MissedEvent event) {
         propose(name, "told", new NoteMissed(name, event));
     }
 
-    /** What a webhook has missed, newest first. */
+    /** Returns a webhook's undelivered events, newest first. */
     public List<MissedEvent> missed(String name) {
         return directory.missed(name);
     }

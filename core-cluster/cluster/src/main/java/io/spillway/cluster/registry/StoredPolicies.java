@@ -22,9 +22,8 @@ import io.spillway.cluster.directory.engine.RegistryDirectory;
 /** Policies, stored in the directory; those in force are held in memory, the rest is read. */
 public final class StoredPolicies implements PolicyRecords {
     private final RegistryDirectory directory;
-    /** As many as there are policies. */
     private final Remembered<PolicyRecord> newest;
-    /** One registration at a time, so that memory is told of them in the order of the log. */
+    /** Serialises changes, so that the cache is updated in log order. */
     private final ReentrantLock registering = new ReentrantLock();
 
     private StoredPolicies(RegistryDirectory directory) {

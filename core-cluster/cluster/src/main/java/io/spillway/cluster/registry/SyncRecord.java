@@ -16,11 +16,11 @@ import io.spillway.cluster.directory.engine.RegistryDirectory;
  * {@code docs/internals/formats/site-stream.md}.
  */
 public record SyncRecord(RegistryDirectory directory, NamespaceName namespace) {
-    /** What the other site calls this one. Its policies use that name. */
+    /** This row holds the other site's name for this site, which its policies use. */
     public static final String OWN_NAME = "name";
-    /** Followed by an entry: its digest when the sites last agreed. */
+    /** The key prefix for each entry's digest at the time when the sites last agreed. */
     public static final String BASE = "base/";
-    /** Followed by an entry that replication created here. */
+    /** The key prefix that marks entries created here by replication. */
     public static final String RECEIVED = "received/";
 
     /** The name of an entry, for the other site and for people: {@code admin-keys/anna}. */
@@ -50,7 +50,7 @@ public record SyncRecord(RegistryDirectory directory, NamespaceName namespace) {
         return directory.texts().find(row(key));
     }
 
-    /** By the rest of their keys. */
+    /** Returns the values under a prefix, keyed without that prefix. */
     public Map<String, String> all(String prefix) {
         Map<String, String> found = new TreeMap<>();
         directory.texts().all(row(prefix))

@@ -43,7 +43,7 @@ record ChunkSet(Conscience conscience, List<FoundChunk> files) implements Salvag
         return files.getFirst().code().map(ErasureCode::data).orElse(1);
     }
 
-    /** As a pack names the metachunk; empty if a data fragment is missing. */
+    /** Returns the digest that identifies the metachunk in a pack; empty if a data fragment is missing. */
     Optional<String> digest() {
         int blocks = Math.ceilDiv(files.getFirst().metachunkLength(), CELL);
         ByteBuffer checksums = ByteBuffer.allocate(blocks * Integer.BYTES);

@@ -96,7 +96,7 @@ record KeySalvage(VersionAssembler assembler, LocalNode node, ContainerEntry int
             try (var bytes = new SalvagedBytes(version.pieces(), scratch)) {
                 ByteBuffer buffer = ByteBuffer.allocate(BlockChecksums.BLOCK_BYTES);
                 while (bytes.read(buffer.clear()) >= 0) {
-                    // Reading verifies.
+                    // Reading verifies the checksums.
                 }
             }
         }

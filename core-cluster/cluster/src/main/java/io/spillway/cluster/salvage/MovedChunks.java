@@ -76,7 +76,7 @@ public final class MovedChunks implements ChunkRelink.Locator, AutoCloseable {
                 .orElse(chunk.file());
     }
 
-    /** Puts found files in the places of those that are not at hand. */
+    /** Replaces unavailable files with matching ones that the scan found. */
     private List<ChunkReplica> fill(List<ChunkReplica> places, List<ChunkReplica> found) {
         boolean whole = places.getFirst().fragment().isEmpty();
         List<ChunkReplica> spare = new ArrayList<>(found.stream().filter(file -> file.fragment().isEmpty() == whole
@@ -100,7 +100,7 @@ public final class MovedChunks implements ChunkRelink.Locator, AutoCloseable {
                 file.fragment());
     }
 
-    /** The files in the code of one of them. */
+    /** Returns the found files that use the same redundancy scheme as the given one. */
     private List<ChunkReplica> converted(ChunkReplica one, List<ChunkReplica> found) {
         return one.fragment().map(Fragment::code)
                 .map(code -> fill(IntStream.range(0, code.fragments())

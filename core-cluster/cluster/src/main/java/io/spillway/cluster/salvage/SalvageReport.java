@@ -21,7 +21,7 @@ import io.spillway.cluster.salvage.SalvageStatus.Result;
 
 /** Counts the results of one run, and writes a line for each that an operator may have to check. Thread-safe. */
 final class SalvageReport implements RemoteRemains.Problems, AutoCloseable {
-    /** With the longest keys they still fit a log entry. */
+    /** This many findings fit one log entry, even with the longest keys. */
     private static final int SHOWN = 20;
 
     private final SalvageStatus begun;
@@ -84,7 +84,7 @@ final class SalvageReport implements RemoteRemains.Problems, AutoCloseable {
         }
         if (!forced) {
             throw new IOException(
-                    reason + ". Repeat the command when that is fixed, or add --force to go on without it");
+                    reason + ". Repeat the command when that is fixed, or add --force to continue without it");
         }
         skipped(reason);
     }

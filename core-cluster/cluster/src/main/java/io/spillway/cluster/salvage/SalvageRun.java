@@ -53,7 +53,10 @@ import io.spillway.line.pace.Throttle;
 record SalvageRun(RegistryDirectory directory, LocalNode node, ContainerEntry lost, RemoteRemains remote,
         SalvageReport report,
         Path scratch, Throttle throttle) {
-    /** Volumes or keys at a time. Each key holds a stripe in memory and a metachunk in scratch space. */
+    /**
+     * The number of volumes or keys processed concurrently. Each key holds a stripe in memory and a metachunk in
+     * scratch space.
+     */
     private static final int PARALLEL = 8;
     private static final int PAGE = 1000;
 
@@ -94,7 +97,7 @@ record SalvageRun(RegistryDirectory directory, LocalNode node, ContainerEntry lo
         }
     }
 
-    /** The name goes last, so that a discard that was cut short can be repeated. */
+    /** Deletes the lost bucket's data. Its name is removed last, so that an interrupted discard can be repeated. */
     void discard() throws ObjectStoreException, IOException {
         try (BackupContents backup = fetchBackup()) {
             eachChunk((volume, id, _) -> volume.delete(List.of(id)));
@@ -106,7 +109,7 @@ record SalvageRun(RegistryDirectory directory, LocalNode node, ContainerEntry lo
         Outcome.Applied _ = directory.discardContainer(lost.ref()).applied();
     }
 
-    /** Without a backup, that of an empty bucket stands in. */
+    /** Downloads the bucket's metadata backup, or substitutes an empty one if there is none. */
     private BackupContents fetchBackup() throws IOException {
         Path file = scratch.resolve("backup.db");
         report.backup(remote.fetchBackup(scratch, new RemoteRemains.BackupFiles() {
@@ -194,7 +197,7 @@ record SalvageRun(RegistryDirectory directory, LocalNode node, ContainerEntry lo
                 work.with(volume, id, description);
             }
         } catch (ChunkException.NoSuchChunk _) {
-            // Another bucket's, deleted since the listing.
+            // The chunk belonged to another bucket, and was deleted after the listing.
         } catch (ChunkException.CorruptChunk e) {
             report.skipped(String.valueOf(e.getMessage()));
         }

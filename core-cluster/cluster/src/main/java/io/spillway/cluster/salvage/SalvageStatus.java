@@ -25,22 +25,22 @@ import io.spillway.cluster.api.state.UnreadableRowException;
 public record SalvageStatus(ContainerRef ref, ContainerName bucket, Optional<ContainerName> into, State state,
         Optional<String> problem,
         Optional<Instant> backup, Map<Result, Long> counts, List<String> findings, String report, Instant begun) {
-    /** The names are stored. */
+    /** The state of a salvage. The constant names are stored. */
     public enum State {
         RUNNING, FAILED, DONE, DISCARDED
     }
 
-    /** The names are stored. */
+    /** The outcome for one version. The constant names are stored. */
     public enum Result {
         /** Copied with its metadata from the backup. */
         RESTORED,
         /** Copied from chunks or a pack alone. */
         REBUILT,
-        /** Likewise, but its content may not be what the client wrote. */
+        /** The version was rebuilt, but its content may differ from what the client wrote. */
         DOUBTFUL,
-        /** Its data is gone. */
+        /** The version's data is lost. */
         MISSING,
-        /** Not copied, though its data may exist. */
+        /** The object was not copied, though its data may exist. */
         PENDING,
         /** A backup, pack, chunk, volume or target that was left out. */
         SKIPPED;
@@ -54,7 +54,7 @@ public record SalvageStatus(ContainerRef ref, ContainerName bucket, Optional<Con
         return counts.getOrDefault(result, 0L);
     }
 
-    /** For the alarm that stands until the lost bucket is discarded. */
+    /** Returns the text of the alarm that stays raised until the lost bucket is discarded. */
     public String summary() {
         return state == State.DONE
                 ? Stream.of(Result.values()).map(result -> count(result) + " " + result.label())
@@ -63,7 +63,7 @@ public record SalvageStatus(ContainerRef ref, ContainerName bucket, Optional<Con
                 : problem.orElse("it is not finished; \"spillway bucket salvage\" shows its progress");
     }
 
-    /** What the administrator does after a finished salvage. */
+    /** Returns the administrator's instructions for after a finished salvage. */
     public static String nextStep(ContainerName lost, ContainerName into) {
         return "Check bucket " + into + ", then run: spillway bucket salvage " + lost + " --discard"
                 + (lost.namespace().isDefault() ? "" : " --namespace " + lost.namespace());

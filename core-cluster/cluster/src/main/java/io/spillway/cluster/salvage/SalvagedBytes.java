@@ -37,7 +37,7 @@ final class SalvagedBytes implements ObjectSource, AutoCloseable {
     private final SortedMap<Integer, MessageDigest> parts = new TreeMap<>();
     private int part;
 
-    /** One place that may have a metachunk. */
+    /** Reads a metachunk from one location that may hold it. */
     interface Source {
         void writeTo(OutputStream out) throws ObjectStoreException, IOException;
     }

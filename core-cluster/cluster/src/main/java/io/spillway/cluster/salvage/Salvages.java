@@ -126,8 +126,7 @@ public final class Salvages extends JobRunner<SalvageJob> {
         Outcome abandoned = directory.propose(new FileCommand.AbandonFile(lost.ref(), force));
         if (abandoned instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
             throw new JobRefusedException("bucket " + lost.name()
-                    + " is not lost: a node has its metadata, or does not answer and may"
-                    + " have it. If \"spillway cluster status\" shows a node as away, start it, or remove it if it is gone for good"
+                    + " is not lost: a node has its metadata, or does not answer and may have it. If \"spillway cluster status\" shows a node as away, start it, or remove it if it is permanently lost"
                     + (force
                             ? ""
                             : ". If its database is damaged everywhere but still opens, --force gives it up permanently"));
@@ -165,7 +164,7 @@ public final class Salvages extends JobRunner<SalvageJob> {
         return command.filter(given -> given.job.equals(job.id()) && given.begun.equals(job.begun()));
     }
 
-    /** A discard goes on to its end, and must not be shown as stopped while it deletes. */
+    /** A discard always runs to completion, so it must not be shown as stopped while it deletes. */
     @Override
     public Optional<JobState> outcome(SalvageJob job, JobAction action) {
         return super.outcome(job, action).filter(_ -> job.status().into().isPresent());

@@ -24,7 +24,7 @@ import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Directory;
 
-/** Finds the container that a call names, and has the call authorised on it before anything else is done. */
+/** Resolves a request's container and authorises the request, before any other work. */
 final class AccessCheck {
     private final Directory containers;
     private final Authoriser authoriser;
@@ -41,7 +41,7 @@ final class AccessCheck {
         return container;
     }
 
-    /** For listings, which are allowed to a key of one prefix if they ask for no more than that. */
+    /** Authorises a listing. An access key limited to a prefix may list within that prefix. */
     ContainerEntry enter(RequestContext context, Action action, ContainerName name, String prefix)
             throws ObjectStoreException {
         ContainerEntry container = find(name);
@@ -50,7 +50,7 @@ final class AccessCheck {
         return container;
     }
 
-    /** Whether the caller may know of this container of its account. */
+    /** Returns whether the caller may see this container in its account's listing. */
     boolean shows(RequestContext context, ContainerEntry container) {
         return !(context.principal() instanceof Principal.AccountPrincipal caller) || caller.rights()
                 .allow(Action.STAT_CONTAINER, new Resource.ContainerResource(container.account(), container.name()));
@@ -60,7 +60,7 @@ final class AccessCheck {
         return new StoredAccess(containers, container);
     }
 
-    /** For an existing object, whose ACL and tags can decide. */
+    /** Authorises access to an existing object, taking its ACL and tags into account. */
     StoredAccess enter(RequestContext context, Action action, ObjectRef ref) throws ObjectStoreException {
         return enter(context, action, ref.key(), new StoredAccess(containers, find(ref.container()), ref));
     }
@@ -85,7 +85,7 @@ final class AccessCheck {
         return container;
     }
 
-    /** For one of many keys of a container that the call has entered. The object is the one that the call found there. */
+    /** Authorises access to one key of an already resolved container, using the object that the caller looked up. */
     void authorise(RequestContext context, Action action, ContainerEntry container, ObjectKey key,
             Optional<ObjectStat> found) throws ObjectStoreException {
         authoriser.authorise(context, action, new Resource.ObjectResource(container.account(), container.name(), key),
@@ -99,7 +99,7 @@ final class AccessCheck {
         }
     }
 
-    /** For a PUT, which reads no objects: its condition is checked when its commit is applied. */
+    /** Authorises a PUT without reading the object, since its condition is checked at commit. */
     ContainerEntry enterToPut(RequestContext context, ContainerName name, ObjectKey key) throws ObjectStoreException {
         ContainerEntry container = containers.findForWrite(name)
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
@@ -108,7 +108,7 @@ final class AccessCheck {
         return container;
     }
 
-    /** A copy that keeps its source's tags reads and writes them. */
+    /** Authorises a copy to read its source's tags and write them to the destination. */
     void inheritTags(RequestContext context, CopyRequest copy, Tags tags) throws ObjectStoreException {
         AccessRequest asked = context.access();
         if (!tags.pairs().isEmpty() && !asked.isOperator()) {
@@ -122,7 +122,10 @@ final class AccessCheck {
         }
     }
 
-    /** What the caller may pass over of what it asks to. One without the right is not refused before a lock binds it, as in S3. */
+    /**
+     * Returns the requested governance bypass if it is permitted, or else none. As in S3, the request fails only if a
+     * lock then applies.
+     */
     Bypass bypass(RequestContext context, Bypass asked, StoredAccess target, ObjectKey key) {
         if (asked == Bypass.NONE) {
             return Bypass.NONE;
@@ -136,14 +139,14 @@ final class AccessCheck {
         }
     }
 
-    /** The caller's account, allowed to do this to a container that may not exist yet. */
+    /** Authorises an action on a container that may not exist yet, and returns the caller's account. */
     AccountName enterNew(RequestContext context, Action action, ContainerName name) throws ObjectStoreException {
         AccountName account = account(context, action, new Resource.ContainerResource(new AccountName("system"), name));
         authoriser.authorise(context, action, new Resource.ContainerResource(account, name));
         return account;
     }
 
-    /** The caller's account, allowed to do this to itself. */
+    /** Authorises an action on the caller's own account, and returns that account. */
     AccountName enterAccount(RequestContext context, Action action) throws ObjectStoreException {
         containers.awaitCurrent();
         AccountName account = account(context, action, new Resource.AccountResource(new AccountName("system")));
@@ -159,7 +162,7 @@ final class AccessCheck {
         };
     }
 
-    /** Whatever the call reads afterwards is as new as this. */
+    /** Finds the container with a linearizable read. Later reads of the request are at least as fresh. */
     ContainerEntry find(ContainerName name) throws ObjectStoreException {
         return containers.findCurrent(name).orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
     }

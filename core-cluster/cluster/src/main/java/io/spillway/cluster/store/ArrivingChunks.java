@@ -34,16 +34,19 @@ import io.spillway.line.TransferMemory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chunks of versions that come from another site, before the container hears of the versions. A metachunk comes in pieces, in
- * any order, and is on the disk when all are taken. The only one of a version waits in memory for the container to take
- * it. Of a version with several, each is staged in the version's write, where it is found after a restart.
+ * Stores chunks replicated from another site before their versions are committed. A metachunk arrives in pieces, in any
+ * order, and is durable once all have arrived. The record of a version's only metachunk waits in memory for the commit.
+ * Several metachunks are staged in the version's write, which survives a restart.
  */
 public final class ArrivingChunks implements AutoCloseable {
-    /** Begun and not whole: each holds a file open. The other site sends fewer at a time. */
+    /** Each incomplete metachunk holds a file open. The other site sends fewer than this at a time. */
     private static final int MOST_BEGUN = 256;
-    /** Of about a kilobyte; two sections each of several buckets. What is forgotten comes again, and the sweep of orphans finds its file. */
+    /**
+     * Each entry takes about 1 KB; this covers two sections each of several buckets. A dropped metachunk is sent again,
+     * and the orphan sweep removes its file.
+     */
     private static final int MOST_WAITING = 8192;
-    /** Longer than the other site waits for the answer to a piece. */
+    /** This exceeds the sending site's timeout for a piece. */
     private static final Duration IDLE = Duration.ofMinutes(3);
 
     private final LocalNode node;
@@ -62,7 +65,10 @@ public final class ArrivingChunks implements AutoCloseable {
         this.stream = stream;
     }
 
-    /** How many small objects to take in at once. They count as begun, and leave half of that limit to large ones. */
+    /**
+     * Returns how many small objects to receive concurrently, leaving at least half of the open assemblies to large
+     * ones.
+     */
     public int smallWrites() {
         return Math.min(MOST_BEGUN / 2, node.conscience().bulkWrites());
     }
@@ -70,20 +76,20 @@ public final class ArrivingChunks implements AutoCloseable {
     /**
      * A piece of a metachunk.
      *
-     * @param size of the version's stored bytes
-     * @param policy by which the object is kept at the other site; one that is unknown here counts as the standard one
-     * @param index of the metachunk, and {@code offset} and {@code length} of it in the version
-     * @param blocks its checksums
-     * @param at where the piece begins in the metachunk
+     * @param size the version's stored size
+     * @param policy the storage policy at the other site; the default applies if it is unknown here
+     * @param index the metachunk's index; {@code offset} and {@code length} locate it in the version
+     * @param blocks the metachunk's checksums
+     * @param at the piece's offset in the metachunk
      */
     public record Piece(ObjectKey key, long size, StoragePolicyName policy, int index, long offset, long length,
             BlockCrcs blocks, long at) {}
 
     /**
-     * Takes a piece in, and may keep its buffer. A repeated piece changes nothing.
+     * Receives a piece, and may retain its buffer. Duplicates are ignored.
      *
-     * @param memory in which a piece waits for those before it
-     * @return false if the piece is early and there is no memory for it
+     * @param memory the budget for out-of-order pieces
+     * @return false if the piece is out of order and the budget is exhausted
      */
     public boolean take(ContainerEntry container, VersionId version, Piece piece, ByteBuffer bytes,
             TransferMemory memory) throws ObjectStoreException {
@@ -92,7 +98,7 @@ public final class ArrivingChunks implements AutoCloseable {
         }
         Place place = new Place(container.ref(), version, piece.index(), piece.blocks());
         if (begun.size() >= MOST_BEGUN && !begun.containsKey(place)) {
-            throw new ObjectStoreException.Unavailable("too many objects come from the other site at once",
+            throw new ObjectStoreException.Unavailable("too many concurrent transfers from the other site",
                     Duration.ofSeconds(1));
         }
         return begun.computeIfAbsent(place, _ -> new Assembly(container, place, piece)).take(piece.at(), bytes, memory);
@@ -143,7 +149,10 @@ public final class ArrivingChunks implements AutoCloseable {
             }
         }
 
-        /** Also notices a piece that is repeated after its metachunk was stored. */
+        /**
+         * Finds the write that the metachunk belongs to, and detects a piece that is resent after the metachunk was
+         * stored.
+         */
         private WriteId findWrite() throws ObjectStoreException {
             DirectoryStream.Arrival arrival = stream.arrival(place.container, place.version);
             whole = place.index < arrival.staged() || waiting(place.container, arrival.write())
@@ -170,7 +179,7 @@ public final class ArrivingChunks implements AutoCloseable {
             if (!stored.blocks().equals(place.blocks)) {
                 new LocalReplicas(node.conscience()).delete(LocalReplicas.of(stored.location()));
                 throw new ObjectStoreException.Damaged("metachunk " + place.index + " of " + container.name() + "/"
-                        + outline.key() + " did not come as the other site has it");
+                        + outline.key() + " does not match the other site's checksums");
             }
             if (outline.length() < outline.size()) {
                 stage(container, outline.key(), place.version, id, List.of(stored));
@@ -193,12 +202,12 @@ public final class ArrivingChunks implements AutoCloseable {
         }
     }
 
-    /** The only metachunk of a version, if it has come and was not staged. */
+    /** Returns a version's only metachunk, if it is stored and awaits its commit. */
     public Optional<Metachunk> waiting(ContainerRef container, WriteId write) {
         return Optional.ofNullable(waiting.get(new Write(container, write)));
     }
 
-    /** The container has taken it. False if it was not waiting any more. */
+    /** Drops the record of a committed metachunk. Returns false if it was no longer pending. */
     public boolean taken(ContainerRef container, WriteId write) {
         return waiting.remove(new Write(container, write)) != null;
     }
@@ -224,7 +233,10 @@ public final class ArrivingChunks implements AutoCloseable {
         begun.values().stream().filter(assembly -> assembly.used.isBefore(limit)).forEach(Assembly::close);
     }
 
-    /** Gives up what has come, and was not taken. Meanwhile it may have come to another node, and the sweep of orphans removes it. */
+    /**
+     * Discards these containers' uncommitted metachunks, which may since have been sent to another node. The orphan
+     * sweep removes the files.
+     */
     public void forget(Predicate<ContainerRef> containers) {
         begun.values().stream().filter(assembly -> containers.test(assembly.place.container)).forEach(Assembly::close);
         waiting.keySet().removeIf(write -> containers.test(write.container));

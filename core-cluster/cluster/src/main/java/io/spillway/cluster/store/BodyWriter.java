@@ -34,8 +34,8 @@ import io.spillway.cluster.encryption.EncryptingSource;
 import io.spillway.cluster.placement.StoragePolicies;
 
 /**
- * Takes bodies in: cuts them into metachunks, has each written and sealed, and compares what the client announced. A
- * small body is no file; it goes with the commit.
+ * Splits a request body into metachunks, writes and seals them, and verifies the client's length and checksums. A small
+ * body is stored inline with the commit.
  */
 final class BodyWriter {
     private final LocalNode node;
@@ -45,11 +45,11 @@ final class BodyWriter {
     }
 
     /**
-     * How a body is to be stored.
+     * Describes how to store a body.
      *
-     * @param part number, or 0
-     * @param limit most bytes
-     * @param key empty to store the bytes as they come
+     * @param part the part number, or 0
+     * @param limit the maximum size in bytes
+     * @param key empty to store the bytes unchanged
      */
     record Order(StoragePolicies.Chosen policy, int part, Set<ChecksumAlgorithm> checksums, long limit,
             Provenance provenance, Optional<BodyKey> key) {
@@ -57,7 +57,7 @@ final class BodyWriter {
             checksums = Set.copyOf(checksums);
         }
 
-        /** How many of the source's bytes became so many stored ones. */
+        /** Converts a stored length to the length before encryption. */
         long sourceLength(long stored) {
             return key.isPresent() ? key.get().format().plainLength(stored) : stored;
         }
@@ -71,8 +71,8 @@ final class BodyWriter {
     /**
      * A stored body.
      *
-     * @param etag hex MD5 of its bytes
-     * @param checksums that were asked for
+     * @param etag its MD5 in hexadecimal
+     * @param checksums the requested checksums
      */
     record Body(long length, String etag, List<Checksum> checksums) {
         private static Body of(long length, Map<ChecksumAlgorithm, byte[]> values, Set<ChecksumAlgorithm> asked) {
@@ -184,9 +184,8 @@ final class BodyWriter {
     }
 
     /**
-     * Whether these first bytes, which are all if they do not fill the buffer, go into the directory. That has one copy on
-     * each member of a group; who asked for more copies gets chunk files, and so does who comes when the directory has no room. Parts are
-     * of large objects, but for an upload's last.
+     * Returns whether the body is stored inline in the metadata. Chunk files are used if the policy needs more replicas
+     * than the metadata group has, if the metadata disk is full, and for all multipart parts.
      */
     private boolean isInline(Order order, long bytes) {
         return order.part() == 0 && node.storesInline(order.policy().policy(), bytes);
@@ -205,7 +204,7 @@ final class BodyWriter {
 
     private static void requireLength(ObjectSource source, long received, long limit) throws ObjectStoreException {
         if (received > limit) {
-            throw new ObjectStoreException.TooLarge("a body of more bytes", limit);
+            throw new ObjectStoreException.TooLarge("the request body", limit);
         }
         if (source.length().isPresent() && received > source.length().getAsLong()) {
             throw new ObjectStoreException.WrongLength(source.length().getAsLong(), received);
@@ -218,7 +217,7 @@ final class BodyWriter {
         }
     }
 
-    /** Compares those that are known of the checksums that the client gave. */
+    /** Verifies those of the client's checksums that have been computed. */
     private static void compare(Map<ChecksumAlgorithm, byte[]> expected, Map<ChecksumAlgorithm, byte[]> known)
             throws ObjectStoreException.ChecksumMismatch {
         for (Map.Entry<ChecksumAlgorithm, byte[]> one : expected.entrySet()) {
@@ -230,8 +229,8 @@ final class BodyWriter {
     }
 
     /**
-     * Compares those that were not made while the bytes passed: a client may send one in its trailer without having
-     * announced it, and nothing that was sent is accepted unchecked.
+     * Verifies the remaining checksums by reading the body back, since a client may send one in a trailer without
+     * announcing it.
      */
     private void compareRest(Map<ChecksumAlgorithm, byte[]> expected, Map<ChecksumAlgorithm, byte[]> known, Order order,
             PendingWrite write) throws ObjectStoreException, IOException {

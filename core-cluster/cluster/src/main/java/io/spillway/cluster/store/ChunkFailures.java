@@ -8,9 +8,9 @@ import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.conscience.Conscience.VolumeFault;
 
-/** What a volume's failure means to the conscience and to a client. */
+/** Reports volume failures to the conscience, and translates them into client errors. */
 final class ChunkFailures {
-    /** By then the conscience has moved writes away from the volume. */
+    /** Within this time, the conscience steers writes away from the failing volume. */
     private static final Duration RETRY_AFTER = Duration.ofSeconds(2);
 
     private ChunkFailures() {}
@@ -22,7 +22,7 @@ final class ChunkFailures {
             case ChunkException.VolumeFailed _,ChunkException.VolumeRefused _,ChunkException.VolumeReadOnly _ ->
                 conscience.report(volume, VolumeFault.FAILED_ACCESS);
             case ChunkException.VolumeFull _,ChunkException.VolumeLost _,ChunkException.TooManyReads _ -> {
-                // Not a fault; the score follows the free space, and one that is lost has none.
+                // These are not faults: the score already reflects free space, and a lost volume has no score.
             }
         }
     }

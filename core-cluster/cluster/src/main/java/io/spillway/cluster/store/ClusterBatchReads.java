@@ -116,7 +116,9 @@ record ClusterBatchReads(LocalNode node, AccessCheck access, ObjectEncryption en
         return Arrays.equals(digester.finish().blocks().toBytes(), row.blocks().bytes());
     }
 
-    /** Empty also if one of several copies fails, because the single read has that copy repaired. */
+    /**
+     * Reads a local metachunk. Returns empty if any replica fails, so that the single-object read triggers its repair.
+     */
     private Optional<byte[]> readLocal(Metachunk row) {
         ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(row.length()));
         try (MetachunkReader reader = new MetachunkReader(node, row)) {

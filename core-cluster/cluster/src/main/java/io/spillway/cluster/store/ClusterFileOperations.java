@@ -54,7 +54,7 @@ final class ClusterFileOperations implements FileOperations {
     /** Half of the smallest log entry. */
     private static final int PAGE_BYTES = 128 << 10;
 
-    /** What a rename takes in a command besides its keys, at most. */
+    /** The maximum encoded size of a rename, excluding its keys. */
     private static final int RENAME_BYTES = 100;
 
     private final LocalNode node;

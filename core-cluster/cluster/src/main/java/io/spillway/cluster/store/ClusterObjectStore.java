@@ -42,7 +42,10 @@ import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.encryption.ObjectEncryption;
 import io.spillway.policy.lifecycle.Deadlines.Deadline;
 
-/** The store's port on one node. It changes and deletes stored versions, and passes writes of new ones on. */
+/**
+ * Implements {@link ObjectStore} on one node. It updates and deletes versions itself, and delegates the writing of new
+ * ones.
+ */
 public final class ClusterObjectStore extends ClusterReads implements ObjectStore {
     private final VersionWrites writes;
     private final VersionImports imports;
@@ -125,7 +128,7 @@ public final class ClusterObjectStore extends ClusterReads implements ObjectStor
         if (change instanceof ObjectLock.Change.Retain(Optional<ObjectLock.Retention> retention)) {
             node.requireAllowed(retention);
         }
-        // S3 knows no header by which somebody says that a legal hold is to be passed over.
+        // S3 has no bypass header for legal holds, so the bypass is always requested.
         Bypass asked = change instanceof ObjectLock.Change.Hold ? Bypass.GOVERNANCE : bypass;
         Outcome outcome = node.proposals().propose(context, new ObjectCommand.LockObject(container.ref(), ref.key(),
                 ref.version(), change, access.bypass(context, asked, target, ref.key())));

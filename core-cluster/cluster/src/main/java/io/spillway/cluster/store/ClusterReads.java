@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 
 /** The reads of one node's store. Each asks the directory where the bytes are. */
 abstract class ClusterReads extends ClusterContainers implements ObjectReader, ArchivedObjects {
-    /** A key that is overwritten between two reads of the directory this often in a row is very busy. */
+    /** A read retries this often if the key is overwritten between its two metadata lookups. */
     private static final int ATTEMPTS = 10;
     private static final Logger LOG = LoggerFactory.getLogger(ClusterReads.class);
 
@@ -116,7 +116,7 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
                 return new Opened(container, content.get().through(tiered, context.principal()));
             }
         }
-        throw new ObjectStoreException.Unavailable(ref + " is being overwritten all the time", Duration.ofSeconds(1));
+        throw new ObjectStoreException.Unavailable(ref + " keeps being overwritten; try again", Duration.ofSeconds(1));
     }
 
     @Override
@@ -134,17 +134,17 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
         return ref.version().isEmpty() ? current(directory, container, stat) : stat;
     }
 
-    /** The same with the time at which a lifecycle rule expires it. */
+    /** Adds the object's lifecycle expiration time. */
     static ObjectStat current(ContainerRows rows, ContainerEntry container, ObjectStat stat) {
         return deadlines(rows, container).map(stat::under).orElse(stat);
     }
 
-    /** Rules that cannot be read keep no object back, and undo no write. */
+    /** Returns the bucket's lifecycle deadlines. Unreadable rules are logged, and never fail a read or write. */
     static Optional<Deadlines> deadlines(ContainerRows rows, ContainerEntry container) {
         try {
             return rows.deadlines(container.ref());
         } catch (ObjectStoreException | IllegalStateException e) {
-            LOG.warn("clients are not told when objects of bucket {} expire: {}", container.name(), e.getMessage());
+            LOG.warn("cannot report expiration dates for objects of bucket {}: {}", container.name(), e.getMessage());
             return Optional.empty();
         }
     }
@@ -172,7 +172,7 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
         return remote(container, resolve(target, ref)).flatMap(node.remote()::restoration);
     }
 
-    /** Needs the right to write, since it costs money. */
+    /** Requires write permission, because a restore costs money. */
     @Override
     public Optional<Restoration> restore(RequestContext context, ObjectRef ref, int days, Speed speed)
             throws ObjectStoreException {
@@ -194,14 +194,17 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
         return before;
     }
 
-    /** Where bytes are that are not here. Any metachunk tells, since an object is in one remote object. */
+    /**
+     * Returns the remote location of a version without local data. Any metachunk will do, since all are in one remote
+     * object.
+     */
     private Optional<RemoteCopy> remote(ContainerEntry container, ObjectVersion version) throws ObjectStoreException {
         return directory.metachunks(container.ref(), version.version(), 0, 1).stream().map(Metachunk::location)
                 .filter(Location.Remote.class::isInstance).map(location -> ((Location.Remote) location).copy())
                 .findFirst();
     }
 
-    /** Whoever moves bytes reads those of expired versions too: they can still be brought back. */
+    /** Resolves a version. Internal callers also see expired versions, which can still be undeleted. */
     private ObjectVersion resolve(RequestContext context, StoredAccess target, ObjectRef ref)
             throws ObjectStoreException {
         Optional<ObjectVersion> kept = context.principal() instanceof SystemPrincipal && ref.version().isPresent()
@@ -219,7 +222,7 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
         return found.get();
     }
 
-    /** Says of what is not there whether a delete marker is. */
+    /** Builds the error for a missing object, naming its delete marker if there is one. */
     ObjectStoreException absent(ContainerEntry container, ObjectRef ref) throws ObjectStoreException {
         Optional<DeleteMarker> marker = directory.marker(container.ref(), ref.key(), ref.version());
         return ref.version().isEmpty()

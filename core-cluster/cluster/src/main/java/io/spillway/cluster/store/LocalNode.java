@@ -32,18 +32,18 @@ import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.cluster.placement.StoragePolicy;
 
 /**
- * This node as the reads and writes of its store use it.
+ * The node's resources that object reads and writes use.
  *
- * @param reads contents that are open
- * @param remote the way to bytes in targets
- * @param inlineRoom whether the directory has room for objects' bytes
- * @param threads for sealing copies side by side; virtual ones, since they block
- * @param random unguessable, used by many threads; ids of chunks and versions are made of it
+ * @param reads the running reads
+ * @param remote reads data in targets
+ * @param inlineRoom whether the metadata disk has space for inline objects
+ * @param threads virtual threads that seal replicas in parallel
+ * @param random a secure, thread-safe source of chunk and version IDs
  */
 public record LocalNode(StoreSettings settings, Directory directory, Conscience conscience, OpenReads reads,
         RemoteChunks remote,
         BooleanSupplier inlineRoom, Executor threads, InstantSource clock, RandomGenerator random) {
-    /** The same with another way to bytes in targets. */
+    /** Returns this node with another reader of remote data. */
     public LocalNode reading(RemoteChunks other) {
         return new LocalNode(settings, directory, conscience, reads, other, inlineRoom, threads, clock, random);
     }
@@ -53,8 +53,7 @@ public record LocalNode(StoreSettings settings, Directory directory, Conscience 
     }
 
     /**
-     * The storage policy of an object that is stored already. Another site may have given it one that this site does not have;
-     * then its bytes are kept as those of other objects here.
+     * Returns a stored object's policy, or the default if the object came from another site with a policy unknown here.
      */
     StoragePolicies.Chosen storagePolicy(ContainerName bucket, StoragePolicyName name) throws ObjectStoreException {
         StoragePolicies policies = policies(bucket);
@@ -82,7 +81,7 @@ public record LocalNode(StoreSettings settings, Directory directory, Conscience 
         return new Proposals(directory, clock);
     }
 
-    /** As {@link #newVersion}, and tells a gateway that awaits it. */
+    /** Creates a version ID, and notifies a gateway that is waiting for it. */
     VersionId announceVersion(ContainerEntry container, ObjectKey key) throws ObjectStoreException {
         VersionId version = newVersion();
         if (PendingVersion.isAwaited(key) && directory.versioning(container.ref()) == Versioning.ENABLED) {
@@ -112,13 +111,13 @@ public record LocalNode(StoreSettings settings, Directory directory, Conscience 
         }
     }
 
-    /** To be given back to {@link StoreSettings#readBuffers}. */
+    /** Borrows a buffer, which the caller must return to {@link StoreSettings#readBuffers}. */
     ByteBuffer readBuffer() throws ObjectStoreException.Unavailable {
         return settings.readBuffers().take().orElseThrow(() -> new ObjectStoreException.Unavailable(
                 "too many reads are running on this node", Duration.ofSeconds(1)));
     }
 
-    /** To be given back to {@link StoreSettings#writeBuffers}. */
+    /** Borrows a buffer, which the caller must return to {@link StoreSettings#writeBuffers}. */
     ByteBuffer writeBuffer() throws ObjectStoreException.Unavailable {
         return settings.writeBuffers().take().orElseThrow(() -> new ObjectStoreException.Unavailable(
                 "too many writes are running on this node", Duration.ofSeconds(1)));

@@ -17,7 +17,7 @@ import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.conscience.Conscience;
 
-/** Chunk files as the directory names them, by node and volume. */
+/** Finds and deletes the chunk files of a location. */
 public final class LocalReplicas {
     private final Conscience conscience;
 
@@ -50,9 +50,9 @@ public final class LocalReplicas {
     }
 
     /**
-     * Removes chunk files for good. Those on a volume that is given up are gone.
+     * Deletes chunk files permanently. Files on lost volumes count as deleted.
      *
-     * @return those that are still there or may be, because their volume is not at hand or failed
+     * @return the files that may remain, because their volume is offline or failed
      */
     public List<ChunkReplica> delete(Collection<ChunkReplica> replicas) {
         Map<VolumeId, List<ChunkReplica>> byVolume = new LinkedHashMap<>();
@@ -76,7 +76,7 @@ public final class LocalReplicas {
             volume.get().delete(chunks);
             return true;
         } catch (ChunkException _) {
-            return false; // the caller keeps what names them and tries again later
+            return false; // The caller keeps its records and retries later.
         }
     }
 }

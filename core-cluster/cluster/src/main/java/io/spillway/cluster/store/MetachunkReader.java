@@ -29,14 +29,14 @@ import io.spillway.cluster.tiered.TieredRead;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one metachunk from the first copy that serves: inline or local ones, then the remote one. A copy that fails is
- * not asked again, and its volume is reported to the conscience; reading goes on at the same byte on the next.
+ * Reads one metachunk from the first source that works: inline data, local replicas, then the target. After a replica
+ * fails, its volume is reported and the read continues at the same offset on the next source.
  */
 final class MetachunkReader implements TieredRead.Direct {
     private final LocalNode node;
     private final Opening opening;
     private final ChunkDigest digest;
-    /** None if they are damaged. */
+    /** The inline data; empty if there is none or it is corrupt. */
     private final Optional<InlineBytes> inline;
     private final boolean hasInline;
     private final Deque<ChunkReplica> untried;
@@ -48,7 +48,7 @@ final class MetachunkReader implements TieredRead.Direct {
     private @Nullable RemoteBlocks far;
     private Optional<ObjectStoreException> failure = Optional.empty();
 
-    /** How a copy on a volume is opened. */
+    /** Opens a replica on a volume. */
     interface Opening {
         ChunkReader of(ChunkVolume volume, ChunkId chunk, ChunkDigest expected) throws ChunkException;
     }
@@ -76,7 +76,7 @@ final class MetachunkReader implements TieredRead.Direct {
     }
 
     private final class Fragments implements FragmentReader.Access {
-        /** Longer than a busy hard disk takes, since a rebuild multiplies the load. */
+        /** This exceeds a busy hard disk's latency, because reconstruction multiplies the load. */
         private static final Duration SLOW = Duration.ofSeconds(1);
 
         @Override
@@ -105,7 +105,7 @@ final class MetachunkReader implements TieredRead.Direct {
         }
     }
 
-    /** They are one block at most. */
+    /** Verifies inline data, which is at most one block. */
     private boolean isWhole(InlineBytes bytes) {
         if (bytes.length() == digest.length()
                 && digest.blocks().matches(0, bytes.slice(0, bytes.length()))) {
@@ -118,10 +118,10 @@ final class MetachunkReader implements TieredRead.Direct {
     }
 
     /**
-     * Reads at least one byte that begins at {@code offset} of the metachunk, at most {@code wanted}.
+     * Reads 1 to {@code wanted} bytes at {@code offset} of the metachunk.
      *
-     * @param end of what will be asked for, so that a remote range is no longer than needed
-     * @throws ObjectStoreException if no copy serves
+     * @param end the end of the caller's range, which bounds remote requests
+     * @throws ObjectStoreException if every source fails
      */
     @Override
     public int read(long offset, int wanted, long end, ByteBuffer target) throws ObjectStoreException {
@@ -140,14 +140,14 @@ final class MetachunkReader implements TieredRead.Direct {
         try {
             return readFar(offset, wanted, end, target);
         } catch (ObjectStoreException.Shredded e) {
-            // That is for good, and a local copy that is only away is not.
+            // Shredding is permanent, so prefer the retryable error of an offline local replica.
             throw failure.filter(ObjectStoreException.Unavailable.class::isInstance).orElse(e);
         }
     }
 
     /**
-     * Bytes as by {@link #read}, as they lie in the file of a copy on this node. Empty if they are to be read: no copy
-     * here serves, or its file cannot be had for it now.
+     * Returns a verified file region of a replica on this node for zero-copy sending; empty if the caller must use
+     * {@link #read}.
      */
     Optional<FileStretch> stretch(long offset, int wanted) {
         while (local != null || !untried.isEmpty()) {
@@ -160,17 +160,17 @@ final class MetachunkReader implements TieredRead.Direct {
         return Optional.empty();
     }
 
-    /** Whether the bucket's file holds bytes that are not what was put there. */
+    /** Returns whether the inline data failed its checksum. */
     boolean isInlineDamaged() {
         return inline.isEmpty() && hasInline;
     }
 
-    /** Whether a copy holds other bytes than the directory says. */
+    /** Returns whether any replica failed its checksum. */
     boolean isDamaged() {
         return isDamaged;
     }
 
-    /** Copies that the directory names and their volumes do not hold. */
+    /** Returns the replicas that were not found on their volumes. */
     List<ChunkReplica> missing() {
         return missing;
     }
@@ -208,7 +208,7 @@ final class MetachunkReader implements TieredRead.Direct {
             if (remote.isEmpty()) {
                 throw failure.orElseThrow();
             }
-            // All of a metachunk is always held against the directory's checksums.
+            // A read of the whole metachunk is always verified against the directory's checksums.
             if (wanted == end - offset && wanted <= target.remaining()
                     && wanted < Math.min(BlockChecksums.BLOCK_BYTES, digest.length())
                     && readChecked(remote.get(), new ByteRange(offset, wanted), target)) {
@@ -228,7 +228,7 @@ final class MetachunkReader implements TieredRead.Direct {
             ByteBuffer rest = target.slice(target.position(), (int) range.length());
             while (rest.hasRemaining()) {
                 if (bytes.read(rest) < 0) {
-                    throw new ObjectStoreException.Damaged("the copy in target " + copy.target() + " ends early");
+                    throw new ObjectStoreException.Damaged("the copy in target " + copy.target() + " is truncated");
                 }
             }
             target.position(target.position() + rest.position());
@@ -260,7 +260,7 @@ final class MetachunkReader implements TieredRead.Direct {
         private final RemoteCopy copy;
         private final ChunkDigest expected;
         private RemoteChunks.@Nullable RemoteBytes open;
-        /** The next block of {@link #open}, and the block behind its last. */
+        /** The next block of the open stream, and its exclusive end block. */
         private int nextBlock;
         private int endBlock;
         private @Nullable ByteBuffer held;
@@ -272,7 +272,7 @@ final class MetachunkReader implements TieredRead.Direct {
             this.expected = expected;
         }
 
-        /** As {@link MetachunkReader#read}. */
+        /** Reads bytes with the contract of {@link MetachunkReader#read}. */
         int read(long offset, int wanted, long end, ByteBuffer target) throws ObjectStoreException {
             int block = (int) (offset / BLOCK);
             int from = (int) (offset % BLOCK);
@@ -319,7 +319,7 @@ final class MetachunkReader implements TieredRead.Direct {
             RemoteChunks.RemoteBytes bytes = streamAt(block, end);
             while (buffer.hasRemaining()) {
                 if (bytes.read(buffer) < 0) {
-                    throw new ObjectStoreException.Damaged(describe() + " ends early");
+                    throw new ObjectStoreException.Damaged(describe() + " is truncated");
                 }
             }
             nextBlock = block + 1;

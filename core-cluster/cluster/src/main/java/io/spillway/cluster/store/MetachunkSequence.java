@@ -29,7 +29,7 @@ final class MetachunkSequence implements AutoCloseable {
     private final PendingWrite write;
     private final ChunkVolume.Urgency urgency;
     private final Provenance provenance;
-    /** Of the whole body, at most. */
+    /** The upper bound on the body's size. */
     private final long size;
     private @Nullable MetachunkWriter current;
     private @Nullable CompletableFuture<Metachunk> sealing;
@@ -53,12 +53,12 @@ final class MetachunkSequence implements AutoCloseable {
         return offset + (current == null ? 0 : current.length());
     }
 
-    /** Most bytes of the next {@link #write}, so that it does not straddle two metachunks. */
+    /** Returns the maximum size of the next {@link #write}, which must not span two metachunks. */
     int room() {
         return metachunkBytes - (current == null ? 0 : current.length());
     }
 
-    /** Writes the bytes and, as they pass, lets the body's own checksums have them. */
+    /** Writes the bytes and updates the body's checksums. */
     void write(ByteBuffer bytes, RunningChecksums.Slices.Digest checksums) throws ObjectStoreException {
         MetachunkWriter metachunk = current;
         if (metachunk == null) {
@@ -80,9 +80,10 @@ final class MetachunkSequence implements AutoCloseable {
     }
 
     /**
-     * Takes in a whole small body, for the directory to keep.
+     * Stores a whole small body inline.
      *
-     * @throws ObjectStoreException.InsufficientStorage if no volume takes writes: then the node takes none, small or large
+     * @throws ObjectStoreException.InsufficientStorage if no volume is writable, in which case the node rejects writes
+     *     of any size
      */
     void keepInline(ByteBuffer bytes, RunningChecksums.Slices.Digest checksums) throws ObjectStoreException {
         write.requirePlaceable(order.policy());
@@ -128,7 +129,7 @@ final class MetachunkSequence implements AutoCloseable {
         write.add(SealBatch.await(awaited));
     }
 
-    /** What is being sealed still joins the write, so that it goes with it. */
+    /** Adds a metachunk that is still being sealed to the write, so that it is cleaned up with it. */
     @Override
     public void close() {
         if (current != null) {

@@ -35,19 +35,19 @@ import io.spillway.cluster.erasure.StripeEncoder;
 import io.spillway.cluster.placement.DataSecurity;
 import io.spillway.cluster.placement.StoragePolicy;
 import org.jspecify.annotations.Nullable;
-/** One metachunk on its way to all its volumes, as copies or as fragments; digested once for all of them. */
+/** Writes one metachunk to all its volumes, as replicas or fragments, and computes its checksums once. */
 final class MetachunkWriter implements AutoCloseable {
     private final LocalNode node;
     private final DataSecurity security;
     /** The policy's code, also if this write fell back to copies. */
     private final Optional<ErasureCode> wanted;
-    /** Those that have not failed. */
+    /** The outputs that have not failed. */
     private final List<Output> outputs = new ArrayList<>();
     private final ChunkDigester digester = new ChunkDigester();
     private final RunningChecksums.Slices slices = new RunningChecksums.Slices();
     private @Nullable StripeEncoder<ObjectStoreException> encoder;
 
-    /** One chunk file. */
+    /** Tracks the writer and the failure of one chunk file. */
     private static final class Output {
         private final int index;
         private final ChunkVolume volume;
@@ -74,7 +74,7 @@ final class MetachunkWriter implements AutoCloseable {
         void take(Output output) throws ChunkException;
     }
 
-    /** What one metachunk is of. */
+    /** The owner, position, policy and provenance that a metachunk is sealed with. */
     record Place(ChunkOwner owner, ChunkPosition position, StoragePolicyName policy, long offset,
             Provenance provenance) {}
 
@@ -139,7 +139,7 @@ final class MetachunkWriter implements AutoCloseable {
         return digester.length();
     }
 
-    /** @param others digests that take the bytes in beside the metachunk's own */
+    /** @param others further digests to update with the bytes */
     void write(ByteBuffer bytes, RunningChecksums.Slices.Digest... others) throws ObjectStoreException {
         RunningChecksums.Slices.Digest[] digests = Arrays.copyOf(others, others.length + 1);
         digests[others.length] = digester::update;
@@ -175,7 +175,8 @@ final class MetachunkWriter implements AutoCloseable {
             inParallel(output -> output.writer.orElseThrow().seal(description.of(output.file)));
             requireEnough();
         } catch (ObjectStoreException e) {
-            // Nothing names these chunks yet, so they may go at once; the sweep finds what stays.
+            // No metadata references these chunks yet, so they can be deleted now. The orphan sweep removes any
+            // leftovers.
             new LocalReplicas(node.conscience()).delete(all);
             throw e;
         }

@@ -5,9 +5,9 @@ import java.util.random.RandomGenerator;
 
 import io.spillway.cluster.api.location.Location.ChunkId;
 
-/** Names for chunk files. */
+/** Generates chunk IDs. */
 public final class NewChunks {
-    /** Longer than a sync, and so short that the folders fill evenly. */
+    /** New chunks share a folder for longer than a sync takes, but briefly enough that the folders fill evenly. */
     private static final long FOLDER_MILLIS = 100;
 
     private NewChunks() {}

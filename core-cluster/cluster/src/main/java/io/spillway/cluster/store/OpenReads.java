@@ -9,11 +9,11 @@ import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.directory.Metachunk;
 
 /**
- * The contents that are being read on this node. A reader opens its chunk files one by one, so a file that the directory
- * refers to no more stays until no reader may open it; then it can go at once.
+ * Tracks this node's running reads. Readers open chunk files one by one, so an unreferenced file must stay until no
+ * reader can open it.
  */
 public final class OpenReads {
-    /** As many as there are requests and moves under way. */
+    /** Holds one entry per running request or move. */
     private final Set<StoredContent> open = ConcurrentHashMap.newKeySet();
 
     void add(StoredContent content) {
@@ -25,8 +25,8 @@ public final class OpenReads {
     }
 
     /**
-     * The chunk files that readers may still open, each with the length of its metachunk. A file that the directory had
-     * dropped before this call and that is not among them is never opened again: who looks it up now does not find it.
+     * Returns the chunk files that readers may still open, with their metachunk lengths. Any other file that was
+     * unreferenced before this call will never be opened again.
      */
     public Map<ChunkReplica, Long> files() {
         Map<ChunkReplica, Long> files = new HashMap<>();

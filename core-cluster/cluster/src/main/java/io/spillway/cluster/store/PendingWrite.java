@@ -66,7 +66,7 @@ final class PendingWrite implements AutoCloseable {
         return container;
     }
 
-    /** Takes charge of a metachunk whose chunk files are durable. */
+    /** Takes ownership of a metachunk whose chunk files are durable. */
     void add(Metachunk metachunk) {
         unstaged.add(metachunk);
         all.add(metachunk);
@@ -112,18 +112,18 @@ final class PendingWrite implements AutoCloseable {
         return begun;
     }
 
-    /** All that was added, staged or not. */
+    /** Returns all added metachunks, staged or not. */
     List<Metachunk> metachunks() {
         return List.copyOf(all);
     }
 
-    /** Records what was added so far, because more will come. */
+    /** Records the metachunks so far in the directory, before more are written. */
     void stage() throws ObjectStoreException {
         if (unstaged.isEmpty()) {
             return;
         }
         if (!begun) {
-            // Set before the answer: if it is unknown, closing abandons what may have been begun.
+            // Set the flag first, so that close abandons the write even if the outcome is unknown.
             begun = true;
             record(new ObjectCommand.BeginWrite(container.ref(), id, key));
         }
@@ -139,14 +139,14 @@ final class PendingWrite implements AutoCloseable {
         return Subject.of(container.name(), key, WriteCondition.ALWAYS);
     }
 
-    /** What the commit has to carry. */
+    /** Returns the metachunks that the commit must include. */
     List<Metachunk> unstaged() {
         return List.copyOf(unstaged);
     }
 
     /**
-     * Commits; afterwards the chunk files are the directory's, unless the commit was refused for good. Settled before
-     * it is proposed: whatever is thrown meanwhile, an entry that was written may be applied.
+     * Commits the write, handing its chunk files to the directory unless the commit is definitely refused. The files
+     * are kept after any other failure, since the log entry may still be applied.
      */
     Outcome.Applied commit(Origin.Way way, ContainerCommand command, Subject subject) throws ObjectStoreException {
         beginCommit();
@@ -164,7 +164,10 @@ final class PendingWrite implements AutoCloseable {
         settled = !isRefusedForGood(outcome);
     }
 
-    /** A damaged file has decided nothing: once it is whole again, a replay of the log may apply the commit. */
+    /**
+     * Returns whether the commit can never apply. A refusal by a damaged database is not final, since log replay may
+     * apply the commit after repair.
+     */
     static boolean isRefusedForGood(Outcome outcome) {
         return outcome instanceof Outcome.Refused(Refusal refusal) && !(refusal instanceof Refusal.Damaged)
                 && !(refusal instanceof Refusal.WriteCommitted);
@@ -182,14 +185,14 @@ final class PendingWrite implements AutoCloseable {
             // A failed seal has removed its own files.
         }
         if (begun && !abandon()) {
-            LOG.warn("Whether write {} of {} is given up is not known; its chunks stay until the sweep", id,
+            LOG.warn("Cannot confirm that write {} of {} was aborted; its chunks remain until the orphan sweep", id,
                     container.name());
             return;
         }
         List<ChunkReplica> left = new LocalReplicas(node.conscience())
                 .delete(all.stream().flatMap(metachunk -> LocalReplicas.of(metachunk.location()).stream()).toList());
         if (!left.isEmpty()) {
-            LOG.warn("Chunks {} of a write that was given up stay until the sweep", left);
+            LOG.warn("Chunks {} of an aborted write remain until the orphan sweep", left);
         }
     }
 

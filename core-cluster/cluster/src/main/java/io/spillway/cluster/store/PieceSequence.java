@@ -9,7 +9,7 @@ import io.spillway.line.TransferMemory;
 
 /** Puts the pieces of a metachunk back in order. Not thread-safe. */
 final class PieceSequence implements AutoCloseable {
-    /** So much stays in the processor's cache from the checksum until the system has copied it. */
+    /** A slice of this size stays in the CPU cache between checksumming and the kernel's copy. */
     private static final int WRITTEN_AT_ONCE = 128 << 10;
 
     private final Sink sink;

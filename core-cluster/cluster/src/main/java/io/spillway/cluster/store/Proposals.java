@@ -14,9 +14,9 @@ import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.Outcome;
 
-/** Proposes commands for requests, no longer than the caller waits, and tells what came of them. */
+/** Proposes log commands within a request's deadline, and translates their outcomes. */
 final class Proposals {
-    /** A proposal is given this long even when the caller's time is nearly over, for most answers take less. */
+    /** A proposal gets this long even near the deadline, since most finish sooner. */
     private static final Duration LEAST = Duration.ofSeconds(1);
 
     private final Directory directory;
@@ -53,7 +53,7 @@ final class Proposals {
         return left.compareTo(LEAST) < 0 ? LEAST : left;
     }
 
-    /** @throws ObjectStoreException.OutcomeUnknown if no answer came */
+    /** @throws ObjectStoreException.OutcomeUnknown if the proposal timed out */
     Outcome.Applied apply(RequestContext context, Command command, Subject subject) throws ObjectStoreException {
         return applied(propose(context, command), subject);
     }
@@ -63,8 +63,8 @@ final class Proposals {
             case Outcome.Applied applied -> applied;
             case Outcome.Refused refused -> throw subject.refused(refused.refusal());
             case Outcome.Unknown unknown -> throw new ObjectStoreException.OutcomeUnknown(
-                    "no answer came for " + subject.container() + subject.key().map(key -> "/" + key).orElse("")
-                            + " in time (" + unknown.reason() + "); read before you write again");
+                    "the write to " + subject.container() + subject.key().map(key -> "/" + key).orElse("")
+                            + " was not confirmed in time (" + unknown.reason() + "); check whether it succeeded before you retry");
         };
     }
 

@@ -26,15 +26,15 @@ import io.spillway.cluster.directory.TieringCommand.ReadCount;
 import io.spillway.cluster.directory.TieringCommand.ReadNote;
 
 /**
- * When objects were last read, in steps of a day, and how often: noted in memory by reads, written to the directory in batches. A
- * crash loses what was not written yet, and a full memory takes no more until it is; neither harms more than a policy's
- * idea of what is cold. Reads by scanners do not count, nor do the appliance's own, else moving an object would warm it.
+ * Buffers objects' last-read times (to the day) and read counts, and writes them to the directory in batches. A crash
+ * or a full buffer loses some, which affects only what policies consider cold. Scanner and internal reads do not count,
+ * or moving an object would warm it.
  */
 public final class ReadNotes {
     private static final Duration STEP = Duration.ofDays(1);
-    /** Versions between two flushes. Last reads have room of their own, so that counts never crowd them out. */
+    /** The limit applies separately to last-read times and counts, so that counts never displace the times. */
     private static final int MOST_KEPT = 10_000;
-    /** So many notes fit a log entry whatever the keys. */
+    /** A batch of this size fits one log entry, even with the longest keys. */
     private static final int BATCH = 100;
 
     private final InstantSource clock;
@@ -101,7 +101,7 @@ public final class ReadNotes {
         drain(lastReads, (container, notes) -> directory.propose(new TieringCommand.NoteReads(container, notes)));
     }
 
-    /** Writes what has been noted; what the directory does not take is forgotten. */
+    /** Writes the buffered statistics, and drops any that the directory rejects. */
     public synchronized void flush(Directory directory) {
         flushLastReads(directory);
         drain(counts, (container, notes) -> {

@@ -50,7 +50,7 @@ public final class RecalledChunks implements LocalChunks {
             Instant.MAX);
 
     private static final RemoteChunks NOWHERE = (copy, _) -> {
-        throw new ObjectStoreException.Damaged("no local copy serves, and the one in target " + copy.target()
+        throw new ObjectStoreException.Damaged("no local replica is readable, and the copy in target " + copy.target()
                 + " does not count");
     };
 
@@ -139,7 +139,7 @@ public final class RecalledChunks implements LocalChunks {
         try {
             return Optional.of(readStart(metachunk, metachunk.length()));
         } catch (ObjectStoreException _) {
-            // Whoever wants it all the same reads it as clients do, and learns why.
+            // The caller falls back to a normal read, which reports the cause.
             return Optional.empty();
         }
     }
@@ -246,8 +246,8 @@ public final class RecalledChunks implements LocalChunks {
                                     version.head().attributes())));
             if (stored.length() != known.length() || !stored.blocks().equals(known.blocks())) {
                 new LocalReplicas(node.conscience()).delete(LocalReplicas.of(stored.location()));
-                throw new ObjectStoreException.Damaged("the bytes brought back for metachunk " + metachunk + " of "
-                        + entry.name() + "/" + generation.key() + " are not those that were stored");
+                throw new ObjectStoreException.Damaged("the recalled data of metachunk " + metachunk + " of "
+                        + entry.name() + "/" + generation.key() + " does not match its checksums");
             }
             return stored;
         }
@@ -260,7 +260,7 @@ public final class RecalledChunks implements LocalChunks {
             while (bytes.read(buffer.clear()) >= 0) {
                 buffer.flip();
                 if (writer.length() + buffer.remaining() > length) {
-                    throw new ObjectStoreException.Damaged("more bytes were brought back than the " + length
+                    throw new ObjectStoreException.Damaged("the recall returned more bytes than the " + length
                             + " that were stored");
                 }
                 writer.write(buffer);
@@ -287,7 +287,7 @@ public final class RecalledChunks implements LocalChunks {
                 new ObjectRef(container.name(), generation.key(), Optional.of(generation.version())));
     }
 
-    /** The row of a metachunk; where all have the first one's length, as outside multipart objects, at one look. */
+    /** Finds a metachunk's row. Equal lengths allow a direct lookup; multipart objects may need a scan. */
     private Metachunk find(ContainerEntry container, Generation generation, int index) throws ObjectStoreException {
         List<Metachunk> page = directory.metachunks(container.ref(), generation.version(), 0, 1);
         if (!page.isEmpty() && index > 0) {

@@ -37,14 +37,14 @@ public final class RestoreEvents {
     private static final RowCodec<Request> ROWS = RowLayout.RESTORE_EVENT.ofFields(
             (_, row) -> new Request(row.time("requested"), new ObjectKey(row.text("key"))),
             request -> List.of(request.time, request.key.value()));
-    /** Each pass loads all of them and looks each one up. */
+    /** Each pass loads and checks every pending restore. */
     private static final int MAX_WAITING = 50_000;
     /** The slowest restore takes two days. One that is unknown for so long was lost with its target. */
     private static final Duration TIMEOUT = Duration.ofDays(7);
 
     private final LocalNode node;
     private final TypedTable<Request> requests;
-    /** As of the last pass, plus what this node has added since. */
+    /** The number of pending restores at the last pass, plus those that this node has added since. */
     private final AtomicInteger waiting = new AtomicInteger();
 
     private record Request(Instant time, ObjectKey key) {}
@@ -64,7 +64,7 @@ public final class RestoreEvents {
         }
     }
 
-    /** Call it after the target has accepted the restore. */
+    /** Records a restore request, after the target has accepted it. */
     void requested(RequestContext context, ContainerEntry bucket, ObjectVersion version) throws ObjectStoreException {
         if (isWanted(bucket, version, ObjectEvent.RESTORING)) {
             Outcome.Applied _ = node.proposals()
@@ -110,7 +110,7 @@ public final class RestoreEvents {
         });
     }
 
-    /** Keeps the limit current on the other nodes. */
+    /** Refreshes the pending count, so that followers enforce the limit too. */
     public void count() {
         waiting.set(requests.ids().size());
     }

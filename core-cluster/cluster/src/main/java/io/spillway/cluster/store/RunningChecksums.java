@@ -21,7 +21,7 @@ final class RunningChecksums {
         digests.values().forEach(digest -> digest.update(bytes, offset, length));
     }
 
-    /** The values, raw bytes with the big end first; ends the digests. */
+    /** Finishes the digests and returns their big-endian values. */
     Map<ChecksumAlgorithm, byte[]> finish() {
         Map<ChecksumAlgorithm, byte[]> values = new EnumMap<>(ChecksumAlgorithm.class);
         digests.forEach((algorithm, digest) -> values.put(algorithm, digest.finish()));
@@ -29,8 +29,8 @@ final class RunningChecksums {
     }
 
     /**
-     * Hands a body's bytes to whatever digests them, in slices that stay in the first-level cache while each digest takes
-     * them in: the bytes come out of the buffer once, whatever the number of digests. For one body, by one thread.
+     * Feeds one body to several digests in slices that fit the L1 cache, so that the buffer is read only once. Not
+     * thread-safe.
      */
     static final class Slices {
         private static final int BYTES = 16 << 10;
@@ -42,7 +42,7 @@ final class RunningChecksums {
             void update(byte[] bytes, int offset, int length);
         }
 
-        /** All that remains in the buffer, which is left as it was. */
+        /** Updates the digests with the buffer's remaining bytes, without moving its position. */
         void pass(ByteBuffer bytes, Digest... digests) {
             ByteBuffer rest = bytes.duplicate();
             if (slice.length < Math.min(BYTES, rest.remaining())) {

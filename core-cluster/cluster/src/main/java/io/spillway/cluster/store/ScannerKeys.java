@@ -45,7 +45,7 @@ public final class ScannerKeys {
         return texts.find(row(account, id)).isPresent();
     }
 
-    /** As {@link #isMarked}, from memory, since every GET asks. */
+    /** Checks a key like {@link #isMarked}, but from a cache, since every GET calls it. */
     boolean contains(String id) {
         Object now = stamp.get();
         Cached known = cached;

@@ -10,24 +10,21 @@ import io.spillway.cluster.erasure.StripeBuffers;
 import io.spillway.cluster.placement.StoragePolicies;
 
 /**
- * How the store of a node is set.
+ * The settings of a node's object store.
  *
  * @param metachunkBytes a multiple of 64 KiB, at most 64 MiB
- * @param inlineBytes up to how many a body is kept in its container's file; 0 for none, at most {@value #MAX_INLINE_BYTES}
- * @param longestRetention {@code store.longest-retention}: nobody can free the disk of what is locked for longer by mistake
- * @param readBuffers of reads whose caller's buffer cannot take a block, and of checks of stretches
- * @param writeBuffers one for each running write
+ * @param inlineBytes the largest inline body; 0 for none, at most {@value #MAX_INLINE_BYTES}
+ * @param longestRetention {@code store.max-retention}, which bounds the cost of a mistaken lock
+ * @param readBuffers for reads of partial blocks, and for verifying zero-copy regions
+ * @param writeBuffers one per running write
  */
 public record StoreSettings(NodeId node, int metachunkBytes, int inlineBytes, StoragePolicies policies,
         ContainerCommand.Graces graces, Duration longestRetention, BlockBuffers readBuffers,
         BlockBuffers writeBuffers, StripeBuffers stripeBuffers) {
-    /** Smaller slices would be all overhead: each is a file with attributes, and a row. */
+    /** Smaller metachunks would be mostly overhead, since each needs a file, attributes and a row. */
     private static final int UNIT = 64 << 10;
 
-    /**
-     * About here a chunk file begins to cost less. A commit with all its bytes fits an entry of the log many times over, and a body
-     * is one block.
-     */
+    /** Above about this size, a chunk file is cheaper. An inline body is one block, and easily fits a log entry. */
     public static final int MAX_INLINE_BYTES = 16 << 10;
 
     public StoreSettings {

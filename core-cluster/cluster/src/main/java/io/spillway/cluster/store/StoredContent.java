@@ -45,10 +45,10 @@ final class StoredContent implements ObjectContent {
     private final LocalNode node;
     private final ContainerRef container;
     private final ObjectStat stat;
-    /** Of the stored bytes, which ranges refer to. */
+    /** The stored size, to which ranges refer. */
     private final long size;
     private final Deque<Metachunk> upcoming = new ArrayDeque<>();
-    /** The page that {@link #upcoming} was. */
+    /** The whole current page of metachunks, including those already read. */
     private List<Metachunk> rows = List.of();
     private long position;
     private long end;
@@ -96,12 +96,15 @@ final class StoredContent implements ObjectContent {
         return this;
     }
 
-    /** For a caller that named no version. If this one goes during the read, the caller should ask for the key again. */
+    /**
+     * Records that the caller named no version, and so should request the key again if this version is deleted during
+     * the read.
+     */
     void askedByKey() {
         byKey = true;
     }
 
-    /** Tells the offset at which reading begins, if it ever does. */
+    /** Registers a listener for the offset of the first read. */
     void onFirstRead(LongConsumer listener) {
         firstRead = listener;
     }
@@ -240,7 +243,10 @@ final class StoredContent implements ObjectContent {
         return at;
     }
 
-    /** Answers false if the version has gone; one that has lost only the rows that say where its bytes are is damaged. */
+    /**
+     * Loads the next page of metachunks. Returns false if the version was deleted, and throws if only its metachunk
+     * rows are missing.
+     */
     private boolean page() throws ObjectStoreException {
         upcoming.clear();
         upcoming.addAll(look());
@@ -251,19 +257,19 @@ final class StoredContent implements ObjectContent {
         return !upcoming.isEmpty();
     }
 
-    /** Under the lock, so that whoever asks for {@link #mayOpen} hears what a look that is under way has found. */
+    /** Queries under the lock, so that {@link #mayOpen} includes the result of a running query. */
     private synchronized List<Metachunk> look() throws ObjectStoreException {
         rows = List.of();
         rows = node.directory().metachunks(container, stat.version(), position, PAGE);
         return rows;
     }
 
-    /** Metachunks whose files this reader may still open without another look at the directory. */
+    /** Returns the metachunks whose files this reader may open without another query. */
     synchronized List<Metachunk> mayOpen() {
         return rows;
     }
 
-    /** The same metachunk as the directory knows it now; its copies that are really missing are reported. */
+    /** Looks up the current metachunk's location again, and reports replicas that are really missing. */
     private Metachunk resolveAgain() throws ObjectStoreException {
         closeTiered();
         leave();

@@ -13,7 +13,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.directory.Refusal;
 
-/** What a command is about, in the caller's words, so that a refusal can be told in them. */
+/** The bucket, object or upload that a command addresses, used to turn refusals into client errors. */
 record Subject(ContainerName container, Optional<ObjectKey> key, Optional<VersionId> version,
         Optional<UploadId> upload, WriteCondition condition) {
     private static final Duration SOON = Duration.ofSeconds(1);
@@ -51,7 +51,7 @@ record Subject(ContainerName container, Optional<ObjectKey> key, Optional<Versio
             case Refusal.NoSuchVersion _ ->
                 new ObjectStoreException.NoSuchVersion(new ObjectRef(container, key.orElseThrow(), version));
             case Refusal.VersionStays _ ->
-                throw new IllegalStateException("whoever replaces attributes writes a new version then: " + this);
+                throw new IllegalStateException("the caller must write a new version instead of replacing attributes: " + this);
             case Refusal.Locked locked ->
                 new ObjectStoreException.Locked(new ObjectRef(container, key.orElseThrow(), version), locked.reason());
             case Refusal.TokenReused _ -> new ObjectStoreException.TokenReused();
@@ -60,8 +60,7 @@ record Subject(ContainerName container, Optional<ObjectKey> key, Optional<Versio
             case Refusal.WrongVersioning wrong -> new ObjectStoreException.WrongVersioning(wrong.reason());
             case Refusal.NoSuchUpload _ -> new ObjectStoreException.NoSuchUpload(upload.orElseThrow());
             case Refusal.WriteAbandoned _ -> new ObjectStoreException.Unavailable(
-                    "the write of " + this.key.map(ObjectKey::value).orElse("") + " took so long that it was given up; "
-                            + "write it again",
+                    "the write of " + this.key.map(ObjectKey::value).orElse("") + " took too long and was aborted; write it again",
                     SOON);
             case Refusal.PartsChanged changed -> new ObjectStoreException.Unavailable(
                     "parts changed while the upload was completed (" + changed.reason() + "); complete it again",

@@ -31,7 +31,7 @@ import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.encryption.ObjectEncryption;
 import org.jspecify.annotations.Nullable;
 
-/** Makes an object of an upload's parts. */
+/** Completes a multipart upload. */
 final class UploadCompletion {
     private static final int PAGE = 1000;
 
@@ -84,7 +84,7 @@ final class UploadCompletion {
         return stored;
     }
 
-    /** The stored parts that the client names, if they are the ones it means and may be put together. */
+    /** Returns the stored parts that the client listed, after validating their order, ETags, checksums and sizes. */
     private static List<PartStat> chosen(List<MultipartUploads.CompletedPart> named, Map<Integer, PartStat> stored)
             throws ObjectStoreException {
         if (named.isEmpty()) {
@@ -143,7 +143,7 @@ final class UploadCompletion {
                 parts.stream().map(PartStat::size).toList());
     }
 
-    /** Compares what the client says of the whole object with what its parts make. */
+    /** Verifies the client's declared size and checksums against the assembled object. */
     private static void requireClaim(ObjectClaim claim, UploadHead upload, ObjectHead made)
             throws ObjectStoreException {
         if (claim.size().isPresent() && claim.size().getAsLong() != made.size()) {

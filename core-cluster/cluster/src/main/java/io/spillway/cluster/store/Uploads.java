@@ -54,7 +54,7 @@ import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.policy.lifecycle.Deadlines;
 import io.spillway.policy.lifecycle.Deadlines.Deadline;
 
-/** Multipart uploads: parts are written as objects are, and become one by a commit that moves no bytes. */
+/** Implements multipart uploads. Parts are written like objects, and completion joins them without moving data. */
 final class Uploads implements MultipartUploads {
     private final LocalNode node;
     private final ContainerRows rows;
@@ -65,7 +65,7 @@ final class Uploads implements MultipartUploads {
     private final Supplier<ObjectFilters> filters;
     private final UploadCompletion completion;
 
-    /** @param reads of what parts are copied from */
+    /** @param reads reads the sources of copied parts */
     Uploads(LocalNode node, AccessCheck access, ObjectReader reads, ObjectEncryption encryption,
             Supplier<ObjectFilters> filters) {
         this.filters = filters;
@@ -108,7 +108,7 @@ final class Uploads implements MultipartUploads {
         Optional<ChecksumAlgorithm> checksum = request.checksums().stream().findFirst();
         if (kind == Checksum.Kind.FULL_OBJECT && checksum.isPresent()
                 && PartChecksums.combination(checksum.get()).isEmpty()) {
-            throw new IllegalArgumentException(checksum.get() + " of a full object cannot be made of its parts");
+            throw new IllegalArgumentException(checksum.get() + " of a full object cannot be computed from its parts");
         }
         return checksum;
     }

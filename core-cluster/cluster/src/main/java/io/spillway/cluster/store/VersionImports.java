@@ -44,7 +44,7 @@ import io.spillway.cluster.placement.StoragePolicies;
 
 /** Writes versions that keep the history of another system, singly or by the batch. */
 final class VersionImports implements ObjectImports {
-    /** Clients of the bucket wait while a command is applied. */
+    /** Bounds a command's size, because the bucket's clients wait while it is applied. */
     static final int MAX_OBJECTS_PER_COMMAND = 256;
 
     private final LocalNode node;
@@ -232,7 +232,7 @@ final class VersionImports implements ObjectImports {
         return marker;
     }
 
-    /** File systems hold times that milliseconds in a long do not. */
+    /** Clamps a time to between the epoch and now, since file timestamps can overflow a long of milliseconds. */
     private Instant importable(Instant time) {
         Instant now = node.clock().instant();
         return time.isAfter(now) ? now : time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time;

@@ -43,7 +43,7 @@ import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.encryption.ObjectEncryption;
 import io.spillway.cluster.placement.StoragePolicies;
 
-/** PUTs and copies. Each streams its body to chunk files or keeps it for the directory, then commits it. */
+/** Implements PUT and copy. Each stores its body in chunk files or inline, and then commits it. */
 final class VersionWrites {
     private final LocalNode node;
     private final Directory directory;
@@ -94,7 +94,10 @@ final class VersionWrites {
         }
     }
 
-    /** Refuses before the bytes come what the commit would refuse, and what S3 does not lock: bytes without a checksum. */
+    /**
+     * Rejects, before the body arrives, a lock in a bucket without Object Lock and, as S3 does, a locked write without
+     * a checksum.
+     */
     static void requireLockable(ContainerRows rows, ContainerEntry container, ObjectLock lock, ObjectSource source)
             throws ObjectStoreException {
         boolean asked = !lock.equals(ObjectLock.NONE);
@@ -154,14 +157,14 @@ final class VersionWrites {
                 original);
     }
 
-    /** Whether a copy gets the content that its source's manifest stands for. */
+    /** Returns whether the copy gets a Swift large object's joined content rather than its manifest. */
     private boolean joins(RequestContext context, ObjectVersion source) {
         ObjectAttributes stored = source.head().attributes();
         return stored.system(ObjectFilters.MANIFEST).isPresent()
                 && reads.filters().copied(context, stored).system(ObjectFilters.MANIFEST).isEmpty();
     }
 
-    /** Answers false if the version stays as it is, so that a new one has to be written. */
+    /** Replaces attributes in place. Returns false if the version is immutable, so that a new one must be written. */
     private boolean replaceAttributes(RequestContext context, ContainerEntry container, ObjectVersion source,
             CopyRequest request) throws ObjectStoreException {
         ObjectAttributes attributes = access.stored(container).ofNewObject(context,

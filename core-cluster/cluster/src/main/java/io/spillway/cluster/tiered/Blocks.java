@@ -12,7 +12,7 @@ import io.spillway.cluster.chunk.BlockChecksums;
 import io.spillway.cluster.directory.ContainerRows;
 import io.spillway.cluster.directory.Metachunk;
 
-/** Walks the blocks of a range of an object that are in a target only. For one thread. */
+/** Iterates over the remote-only blocks in a range of an object. Not thread-safe. */
 final class Blocks {
     static final int BYTES = BlockChecksums.BLOCK_BYTES;
 
@@ -25,10 +25,10 @@ final class Blocks {
     private long position;
 
     /**
-     * The unit that has a checksum.
+     * One checksummed block.
      *
-     * @param start in the object
-     * @param offset in the metachunk
+     * @param start its offset in the object
+     * @param offset its offset in the metachunk
      */
     record Block(TieredObject object, long start, RemoteCopy copy, long offset) {
         static Block at(TieredObject object, Metachunk metachunk, RemoteCopy copy, long position) {
@@ -45,7 +45,7 @@ final class Blocks {
         }
     }
 
-    /** @param known rows from the first one on, which need not be looked up */
+    /** @param known the leading metachunks that the caller has already looked up */
     Blocks(ContainerRows directory, TieredObject object, long from, long end, List<Metachunk> known) {
         this.directory = directory;
         this.object = object;
@@ -62,7 +62,10 @@ final class Blocks {
         position = Math.max(position, next);
     }
 
-    /** The next blocks, as many as fit. They stay next until they are skipped. Empty also if the object is gone or local. */
+    /**
+     * Returns the next blocks that fit in {@code bytes}, without advancing. Returns none if the object is deleted or
+     * local.
+     */
     List<Block> peek(long bytes) {
         while (!rows.isEmpty() && rows.getFirst().offset() + rows.getFirst().length() <= position) {
             rows.removeFirst();

@@ -47,7 +47,7 @@ final class CacheIndex {
             this.file = file;
         }
 
-        /** A name that is never used again. */
+        /** Returns the segment's file name, which is never reused. */
         String file() {
             return file;
         }
@@ -83,7 +83,7 @@ final class CacheIndex {
         }
     }
 
-    /** On the disk. */
+    /** Returns the disk space in use. */
     long bytes() {
         return probation.bytes + reread.bytes;
     }
@@ -113,7 +113,7 @@ final class CacheIndex {
         });
     }
 
-    /** False if the segment was removed meanwhile. */
+    /** Adds an extent, and returns false if its segment has been removed. */
     boolean add(Segment segment, Extent extent, int checksum) {
         Lru list = unlink(segment);
         if (list == null) {
@@ -127,7 +127,10 @@ final class CacheIndex {
         return true;
     }
 
-    /** Returns whether it is a repeated read. Small ranges in order hit one block several times, which is none. */
+    /**
+     * Records a read, and returns whether it repeats an earlier one. Sequential small reads within one block are not
+     * repeats.
+     */
     boolean noteRead(Segment segment, long from, long to, boolean cached) {
         boolean repeated = cached && from < segment.readTo && to > segment.readFrom;
         Lru list = unlink(segment);

@@ -19,7 +19,10 @@ import io.spillway.cluster.directory.ContainerRows;
 
 /** Finds the cached objects that were deleted, overwritten or expired, through any node. A bucket without changes costs one query. */
 final class CacheSweep {
-    /** A busy bucket has all its objects checked within so many steps, the seconds in which chunk files go. */
+    /**
+     * A busy bucket's cached objects are all checked within this many one-second steps, which matches chunk garbage
+     * collection.
+     */
     private static final int STEPS = 10;
     private static final int MIN_LOOKUPS = 64;
     private static final long UNKNOWN = -1;

@@ -21,9 +21,12 @@ import io.spillway.line.Download;
 import io.spillway.line.Lane;
 import io.spillway.line.TransferMemory;
 
-/** The blocks that are in memory or on their way. Readers of the same block share its download. Bounded by the memory budget. */
+/**
+ * Tracks the blocks that are downloaded or downloading, within the memory budget. Readers of one block share its
+ * download.
+ */
 final class Downloads {
-    /** A pack's description of an entry is shorter. Encryption adds a thousandth of the entry. */
+    /** This exceeds the size of an entry's header in a pack. Encryption adds a thousandth of the entry. */
     private static final int BETWEEN_ENTRIES = 4 << 10;
 
     private final RemoteChunks remote;
@@ -31,7 +34,7 @@ final class Downloads {
 
     private record Place(Request request, int offset, AtomicBoolean delivered) {}
 
-    /** Lives until the last claim on any of its blocks is closed. */
+    /** One download, which lives until the last claim on its blocks is closed. */
     private static final class Request {
         private final Download download;
         private final List<Block> blocks;

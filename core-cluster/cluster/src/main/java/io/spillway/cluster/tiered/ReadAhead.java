@@ -30,7 +30,7 @@ import io.spillway.line.Window;
  */
 final class ReadAhead {
     private static final int CLIENT_SHARE = 11;
-    /** Clients send several requests at a time, which arrive out of order by up to so many. */
+    /** A client's concurrent requests may arrive out of order by up to this many positions. */
     private static final int OUT_OF_ORDER = 32;
     private static final int PAGE = 64;
     /** Bounds the memory for tiny objects, and the rows that one read lists among local ones. */
@@ -42,7 +42,7 @@ final class ReadAhead {
     private final Window window = new Window();
     private final NavigableMap<Long, TieredObject> objects = new TreeMap<>();
     private final Map<TieredObject, Long> positions = new HashMap<>();
-    /** Each with its position. */
+    /** The claims on prefetched blocks, each with its position in the sequence. */
     private final Map<Block, Map.Entry<Long, Claim>> claims = new ConcurrentHashMap<>();
     private final long start;
     private String folder;
@@ -93,7 +93,7 @@ final class ReadAhead {
         synchronized (this) {
             for (int listed = 0; !positions.containsKey(object) && listed < 4 * PAGE
                     && objects.tailMap(frontier).size() < OUT_OF_ORDER && list(); listed += PAGE) {
-                // Until the next objects are known.
+                // Keep listing until the next objects are known.
             }
             Long position = positions.get(object);
             if (position == null || position + range.offset() < start) {
@@ -143,7 +143,7 @@ final class ReadAhead {
         });
     }
 
-    /** A request has ended before these bytes were delivered. */
+    /** Subtracts the bytes that an ended request never delivered. */
     synchronized void unread(long bytes) {
         requested = Math.max(0, requested - bytes);
     }
@@ -199,7 +199,7 @@ final class ReadAhead {
         long at = fetchedEnd;
         while (blocks.size() < MAX_OBJECTS / 4) {
             for (int listed = 0; at >= listedEnd && listed < MAX_OBJECTS && list(); listed += PAGE) {
-                // Until a tiered object comes.
+                // Keep listing until a tiered object appears.
             }
             Map.Entry<Long, TieredObject> entry = objects.floorEntry(at);
             if (entry == null || at >= listedEnd || !entry.getValue().key().value().startsWith(folder)) {
@@ -227,7 +227,9 @@ final class ReadAhead {
         return blocks;
     }
 
-    /** Lists a page. Local and cached objects take no room, since their reads are not seen here. False at the end. */
+    /**
+     * Lists the next page, skipping local and cached objects, whose reads bypass this class. Returns false at the end.
+     */
     private boolean list() {
         if (listAfter.isEmpty()) {
             return false;

@@ -96,7 +96,7 @@ public final class ReadCache implements AutoCloseable {
         return Math.clamp((freeSpace.getAsLong() + bytes() - RESERVE) / SHARE_OF_FREE_SPACE, 0, size);
     }
 
-    /** By target. */
+    /** Returns the hit and miss statistics by target. */
     public Map<String, Use> uses() {
         return Map.copyOf(uses);
     }
@@ -170,7 +170,7 @@ public final class ReadCache implements AutoCloseable {
             this.begunIn = begunIn;
         }
 
-        /** False unless exactly this extent was written, and is intact. */
+        /** Reads an extent. Returns false unless exactly this extent is cached and intact. */
         boolean read(long start, ByteBuffer buffer) {
             Segment segment;
             Integer checksum;
@@ -184,7 +184,7 @@ public final class ReadCache implements AutoCloseable {
             ByteBuffer rest = buffer.duplicate();
             try (FileChannel file = FileChannel.open(folder.resolve(segment.file()))) {
                 while (rest.hasRemaining() && file.read(rest, start % CacheIndex.SEGMENT_BYTES + rest.position()) > 0) {
-                    // Until the extent is there.
+                    // Keep reading until the extent is complete.
                 }
                 if (!rest.hasRemaining() && Digests.crc32c(buffer.duplicate()) == checksum) {
                     return true;

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * from the target. No byte is given out unverified. For one thread.
  */
 public final class TieredRead implements AutoCloseable {
-    /** A direct request ends after so much, and memory is tried again. */
+    /** A direct request ends after this many bytes, and then prefetching is tried again. */
     private static final int MAX_DIRECT = 4 * Window.MAX_RANGE;
 
     private final TieredReads reads;
@@ -38,7 +38,7 @@ public final class TieredRead implements AutoCloseable {
     private final Lane lane;
     private final Optional<ReadCache.Access> cache;
     private final Function<Metachunk, Direct> directReads;
-    /** By their start in the object. */
+    /** The claimed blocks, by their offset in the object. */
     private final NavigableMap<Long, Claim> claims = new TreeMap<>();
     private @Nullable Fetching fetching;
     private @Nullable Direct direct;

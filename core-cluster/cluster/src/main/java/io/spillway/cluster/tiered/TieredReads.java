@@ -24,7 +24,10 @@ import io.spillway.line.Lane;
 import io.spillway.line.TransferMemory;
 import org.jspecify.annotations.Nullable;
 
-/** What the reads of one store from far targets share. It has no thread and no memory while nobody reads there. */
+/**
+ * The cache, downloads and read-ahead state that a store's reads from targets share. It uses no thread or memory while
+ * idle.
+ */
 public final class TieredReads {
     private static final int MAX_SEQUENCES = 32;
     private static final Duration SEQUENCE_TIMEOUT = Duration.ofSeconds(10);
@@ -73,7 +76,7 @@ public final class TieredReads {
     public Optional<TieredRead> open(Principal principal, TieredObject object, RemoteCopy copy, long end,
             Function<Metachunk, TieredRead.Direct> direct) {
         Reader reader = Reader.of(principal);
-        // Before the key is checked: a shred in between then keeps this read out of the cache.
+        // Open the cache before the key is checked, so that a concurrent shred keeps this read out of it.
         Optional<ReadCache.Access> cached = cache(reader).map(found -> found.access(object, copy.target()));
         return lane(reader, copy).filter(_ -> !principal.equals(RemoteChunks.STREAMING))
                 .map(lane -> new TieredRead(this, reader, object, end, lane, cached, direct));
@@ -111,7 +114,7 @@ public final class TieredReads {
         return cache(reader).filter(found -> found.holds(block.object(), block.start(), block.length())).isPresent();
     }
 
-    /** As {@link Downloads#claim}. */
+    /** Claims downloads of the blocks within the reader's memory budget; see {@link Downloads#claim}. */
     boolean claim(Reader reader, List<Block> blocks, Lane lane, Consumer<Claim> claimed) {
         TransferMemory memory = reader == Reader.CLIENT ? TransferMemory.NODE : TransferMemory.NODE.forBulk();
         boolean all = downloads.claim(blocks, lane, memory, block -> isCached(reader, block), claimed);

@@ -34,19 +34,21 @@ import org.slf4j.LoggerFactory;
  * points. Utilisation comes from the reverse directory, since free space lags behind a move until garbage is collected.
  */
 public final class Balancer {
-    /** Its name for operators. */
+    /** The job name that operators see. */
     public static final String NAME = "balance";
-    /** In {@link Job.Progress#counts}: the bytes that were moved. */
+    /** This key of {@link Job.Progress#counts} counts the bytes moved. */
     public static final String BYTES = "bytes";
 
     private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
-    /** A little under five points, so that writes do not restart it at once. */
+    /** The threshold is just under five percentage points, so that new writes do not restart balancing at once. */
     private static final double GAP = 0.045;
-    /** Of a volume, before utilisation is read again: other nodes fill the same volumes. */
+    /**
+     * Utilisation is measured again after this fraction of a volume has moved, since other nodes fill the same volumes.
+     */
     private static final double STEP = 0.005;
-    /** A third of what one hard disk writes. */
+    /** The default rate limit is a third of a hard disk's write throughput. */
     private static final long DEFAULT_RATE = 50 << 20;
-    /** After a run in which placement rules allowed no move. */
+    /** The backoff after a run in which placement rules allowed no move. */
     private static final Duration STUCK_PAUSE = Duration.ofHours(1);
 
     private final ChunkDirectory directory;

@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rebuilds, moves and converts metachunks in batches, with two commits for each batch: one notes the new files as garbage before they are
- * written, and one takes them where the former files are still named. So a crash leaks nothing, and two nodes that repair the same
- * metachunk do no harm.
+ * Rebuilds, moves and converts metachunks in batches of two commits. The first records the new files as garbage before
+ * they are written; the second swaps them in if the row still names the old files. A crash therefore leaks nothing, and
+ * concurrent repairs of one metachunk are safe.
  */
 final class ChunkRepairer {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkRepairer.class);
@@ -61,7 +61,7 @@ final class ChunkRepairer {
         threads = new ThreadPoolExecutor(atOnce, atOnce, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
                 Thread.ofPlatform().daemon().name("repair-", 0).factory());
         blocks = new BlockBuffers(atOnce, LONGEST);
-        // Each pool stays within a sixteenth of the heap's size, but for the least.
+        // Above its minimum size, each pool stays within a sixteenth of the heap size.
         stripes = new StripeBuffers(
                 Math.clamp(Runtime.getRuntime().maxMemory() >> 22, 16 * STRIPE_CELLS, atOnce * STRIPE_CELLS), LONGEST);
         threads.allowCoreThreadTimeOut(true);
@@ -69,7 +69,7 @@ final class ChunkRepairer {
 
     /** Goals of one container that are committed together. */
     static final class Batch {
-        /** One log entry names the files as they were and as they will be. */
+        /** A batch's old and new file names must fit one log entry. */
         private static final int FILES = 256;
         private static final long BYTES = 128 << 20;
 
@@ -101,7 +101,7 @@ final class ChunkRepairer {
         }
     }
 
-    /** One metachunk on its way. */
+    /** The repair of one metachunk. */
     private final class Task {
         private final ContainerRef container;
         private final RepairGoal goal;
@@ -137,7 +137,7 @@ final class ChunkRepairer {
                 written = Optional.of(rewriter.carryOut(plan.orElseThrow()));
             } finally {
                 blocks.give(buffer);
-                // A failed replacement must not ask for itself again.
+                // Do not queue a failed replacement again, which would loop.
                 if (rewriter.metDamage()
                         && (written.isPresent() || goal.good().equals(planner.goal(goal.copies(), 1).good()))) {
                     conscience.doubt(new Conscience.Doubt(container, goal.copies().owner(), goal.copies().index()));
@@ -230,7 +230,7 @@ final class ChunkRepairer {
         return known.get();
     }
 
-    /** As far as the directory knows it, for bytes that may be whole though their description is not. It does not know their part. */
+    /** Reconstructs a corrupt chunk description from the directory. The part number is unknown there. */
     private Optional<ChunkDescription> describe(ContainerRef container, Copies copies) {
         try {
             Optional<ObjectKey> key = directory.keyOf(container, copies.owner());

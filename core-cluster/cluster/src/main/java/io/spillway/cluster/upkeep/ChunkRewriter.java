@@ -48,7 +48,7 @@ final class ChunkRewriter implements FragmentReader.Access {
         return metDamage;
     }
 
-    /** Returns the files that the directory should name. They are durable. */
+    /** Executes the plan, and returns the durable files that the directory should reference. */
     List<ChunkReplica> carryOut(RepairPlanner.Plan plan) throws ChunkException, InterruptedException {
         if (plan.converts()) {
             List<ChunkReplica> files = rebuild(plan.fresh());
@@ -71,7 +71,7 @@ final class ChunkRewriter implements FragmentReader.Access {
         }
         if (plan.fresh().isEmpty() && goal.copies().replicas().stream().anyMatch(
                 copy -> !plan.files().contains(copy) && (conscience.isGood(copy) || conscience.mayReturn(copy)))) {
-            // Nothing has read those that stay, and the one that goes may be the last that is whole.
+            // Verify the remaining replicas first, since the dropped one may be the last intact one.
             for (ChunkReplica staying : goal.good().stream().filter(plan.files()::contains).toList()) {
                 verify(staying);
             }

@@ -32,18 +32,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Long work of this node that walks the containers and visits some of their metachunks. {@link UpkeepJobs} runs and
- * controls it. Its cursor is stored in the directory, so it continues there after a restart.
+ * A long-running scan of containers and their metachunks on this node, controlled by {@link UpkeepJobs}. Its cursor is
+ * stored in the directory, so it resumes after a restart.
  */
 public final class Job implements AutoCloseable {
-    /** In {@link Progress#counts}: buckets that could not be read. Whatever else was counted lacks theirs. */
+    /** The counter of unreadable buckets, which all other counters exclude. */
     public static final String UNREAD = "unread-buckets";
 
     private static final Logger LOG = LoggerFactory.getLogger(Job.class);
     private static final RowCodec<Progress> ROWS = RowLayout.UPKEEP_PROGRESS
             .ofFields((_, row) -> Progress.fromFields(row), Progress::toFields);
     static final int PAGE = 500;
-    /** What a restart repeats, at most. */
+    /** A restart repeats at most this much work. */
     private static final Duration KEEP_EVERY = Duration.ofSeconds(30);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
@@ -63,12 +63,12 @@ public final class Job implements AutoCloseable {
     private volatile long usual;
 
     /**
-     * How far a job is on a node.
+     * A job's progress on one node.
      *
-     * @param reason why it was begun
-     * @param ended if it came to the end
-     * @param container where it is; empty before the first
-     * @param owner the last metachunk's that it has seen there
+     * @param reason why the run started
+     * @param ended empty until the run completes
+     * @param container the current container; empty before the first
+     * @param owner the owner of the last metachunk visited in it
      */
     public record Progress(String reason, Instant begun, Optional<Instant> ended, String container, String owner,
             int index, Map<String, Long> counts) {
@@ -109,7 +109,7 @@ public final class Job implements AutoCloseable {
         }
     }
 
-    /** What is done with each metachunk that has chunk files. */
+    /** Processes the metachunks that have chunk files. */
     public interface Visitor {
         /** The next metachunks to visit, in order; none at the end of the container. The owner is empty at its start. */
         default List<Copies> page(ContainerRef container, String owner, int index)
@@ -129,15 +129,15 @@ public final class Job implements AutoCloseable {
             return true;
         }
 
-        /** Returns when all that was begun for the visits so far is done. */
+        /** Waits for the work started by earlier visits. */
         default void await() throws InterruptedException {}
 
-        /** Counts that go on from one run to the next, as long as the reason is the same. */
+        /** Returns the counters that carry over between runs with the same reason. */
         default Set<String> sums() {
             return Set.of();
         }
 
-        /** Whether to go on; asked once a second. */
+        /** Returns whether the run should continue. It is polled once a second. */
         default boolean goesOn() {
             return true;
         }
@@ -158,7 +158,7 @@ public final class Job implements AutoCloseable {
         return name + "/" + node;
     }
 
-    /** How far a job is on each node, as that last kept it. */
+    /** Returns each node's last checkpoint of a job. */
     public static Map<NodeId, Progress> progress(SharedState directory, String name) {
         Map<NodeId, Progress> found = new HashMap<>();
         ROWS.under(name + "/").in(directory.texts()).all()
@@ -166,7 +166,7 @@ public final class Job implements AutoCloseable {
         return found;
     }
 
-    /** All containers, a page at a time. */
+    /** Iterates over all containers, fetching a page at a time. */
     static Iterable<ContainerRef> containers(ChunkDirectory directory) {
         return () -> Stream
                 .iterate(directory.containers(Optional.empty(), PAGE), page -> !page.isEmpty(),
@@ -174,12 +174,12 @@ public final class Job implements AutoCloseable {
                 .flatMap(List::stream).iterator();
     }
 
-    /** As exact as it is kept. */
+    /** Returns the time at the precision of a checkpoint. */
     private Instant now() {
         return clock.instant().truncatedTo(ChronoUnit.MILLIS);
     }
 
-    /** As it is now, or was when it ended. */
+    /** Returns the current progress, or the final one of a finished run. */
     Progress state() {
         Progress last = progress;
         return new Progress(last.reason, last.begun, last.ended, last.container, last.owner, last.index,
@@ -193,9 +193,9 @@ public final class Job implements AutoCloseable {
     }
 
     /**
-     * Goes through everything, or goes on where a run for the same reason was cut short.
+     * Scans all containers, or resumes an interrupted run with the same reason.
      *
-     * @return whether it came to the end
+     * @return whether the run completed
      */
     boolean run(String reason, Visitor visitor) throws InterruptedException {
         ordered = JobOrder.of(directory.texts(), name).bytesPerSecond();
@@ -248,7 +248,7 @@ public final class Job implements AutoCloseable {
                     }
                     visitor.visit(container, copies);
                     progress = at(container, copies.owner(), copies.index());
-                    // Not only between pages: at a slow pace, one takes hours.
+                    // Checkpoint within a page too, since a throttled page can take hours.
                     if (System.nanoTime() - kept >= KEEP_EVERY.toNanos()) {
                         visitor.await();
                         keep();
@@ -257,10 +257,10 @@ public final class Job implements AutoCloseable {
                 page = visitor.page(container, progress.owner, progress.index);
             }
         } catch (ObjectStoreException e) {
-            // One that was deleted meanwhile has nothing left to look at.
+            // A bucket that was deleted meanwhile is not an error.
             if (directory.findContainer(container).isPresent()) {
                 count(UNREAD, 1);
-                LOG.warn("{}: bucket {} is left out now: {}", name, container, e.getMessage());
+                LOG.warn("{}: skipping bucket {}: {}", name, container, e.getMessage());
             }
         }
         return !throttle.isStopped();
@@ -273,7 +273,7 @@ public final class Job implements AutoCloseable {
             ROWS.in(directory.texts()).put(key(), now);
             saved = now;
         } catch (ObjectStoreException e) {
-            LOG.debug("how far {} is cannot be kept now", name, e);
+            LOG.debug("cannot save the checkpoint of job {}", name, e);
         }
     }
 
@@ -287,7 +287,7 @@ public final class Job implements AutoCloseable {
         }
     }
 
-    /** False once the pass is stopped, or the visitor has no more use for it. */
+    /** Returns false once the pass is stopped or the visitor cancels it. */
     boolean mayGoOn(Visitor visitor) {
         if (System.nanoTime() - looked > LOOK_EVERY.toNanos()) {
             looked = System.nanoTime();
@@ -301,7 +301,7 @@ public final class Job implements AutoCloseable {
         usual = bytesPerSecond;
     }
 
-    /** Takes as long as so many bytes may take, at the operator's pace, or without one at the job's own. */
+    /** Waits as long as these bytes take at the operator's rate limit, or else the job's default. */
     void spend(long bytes) throws InterruptedException {
         Throttle current = throttle;
         current.limit(ordered > 0 ? ordered : usual);

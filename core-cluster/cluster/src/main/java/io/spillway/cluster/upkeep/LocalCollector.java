@@ -27,20 +27,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the chunk files of due garbage notes, then settles the notes: a crash in between removes absent files again,
- * which does no harm. Versions that expired long enough ago go for good. Notes of remote bytes are left to the tier's collector.
+ * Deletes the chunk files of due garbage notes and then settles the notes, so a crash in between only repeats the
+ * deletes. It also purges long-expired versions. The tiering engine collects remote garbage.
  */
 public final class LocalCollector {
     private static final int CONTAINERS = 100;
     private static final int NOTES = 500;
-    /** After so many files their notes are settled. A note may have 64, and whoever writes meanwhile waits for the commit. */
+    /** Notes are settled after this many files. A note can list 64, and writers wait for the commit. */
     private static final int FILES = 1000;
-    /** A volume that is away may come back; until then its notes wait. */
+    /** Notes for an offline volume are deferred by this long, since it may return. */
     private static final Duration RETRY = Duration.ofMinutes(10);
 
-    /** While clients are there, a run leaves the files of packs to the next one after this time, so that other garbage does not wait. */
+    /**
+     * While clients are active, a run stops deleting released pack files after this time, so that other garbage is not
+     * delayed.
+     */
     private static final Duration LONGEST_BESIDE_CLIENTS = Duration.ofSeconds(20);
-    /** As many times as long as the removal took. With that, files still go faster than their objects move beside clients. */
+    /**
+     * The pause is this multiple of the deletion time, which still deletes files faster than throttled tiering releases
+     * them.
+     */
     private static final int RESTS = 2;
     private static final Duration LONGEST_REST = Duration.ofMillis(100);
     private static final Logger LOG = LoggerFactory.getLogger(LocalCollector.class);
@@ -52,12 +58,12 @@ public final class LocalCollector {
     private final InstantSource clock;
     private volatile Map<ContainerRef, Long> stillRead = Map.of();
 
-    /** Whoever reads chunk files. */
+    /** Reports the chunk files that running reads need. */
     public interface Readers {
         /**
-         * As {@link OpenReads#files}, of all nodes.
+         * Returns {@link OpenReads#files} for all nodes.
          *
-         * @throws IOException if it is not known: then no file may go
+         * @throws IOException if they are unknown, in which case no file may be deleted
          */
         Map<ChunkReplica, Long> files() throws IOException;
     }
@@ -73,9 +79,9 @@ public final class LocalCollector {
     }
 
     /**
-     * Works off what is due now, besides what somebody still reads.
+     * Collects all due garbage that is not being read.
      *
-     * @return chunk files removed
+     * @return the number of chunk files deleted
      */
     public int run() throws ObjectStoreException {
         Instant now = clock.instant();
@@ -87,7 +93,7 @@ public final class LocalCollector {
                 try {
                     removed += collect(container, now, read);
                 } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
-                    // Its notes stay; those of the other containers do not wait for it.
+                    // Keep this container's notes, and continue with the others.
                     LOG.warn("garbage of bucket {} is not collected now: {}", container, e.getMessage());
                 }
             }
@@ -97,7 +103,7 @@ public final class LocalCollector {
         return removed;
     }
 
-    /** Bytes of each container that were deleted or replaced and that the last run left for their readers. */
+    /** Returns each container's garbage bytes that the last run kept for running reads. */
     public Map<ContainerRef, Long> stillRead() {
         return stillRead;
     }
@@ -107,7 +113,7 @@ public final class LocalCollector {
         int removed = 0;
         List<GarbageNote> page = garbage.due(container, now, Optional.empty(), NOTES);
         while (!page.isEmpty()) {
-            // Asked after the notes, so that nobody can find their files any more who is not among these.
+            // List readers after the notes, so that no later reader can still find these files.
             Map<ChunkReplica, Long> files = files();
             List<GarbageNote.LocalChunks> free = new ArrayList<>();
             int freeFiles = 0;
@@ -149,7 +155,7 @@ public final class LocalCollector {
         return note.replicas().size() > ErasureCode.MAX_DATA + ErasureCode.MAX_PARITY && inUse.getAsBoolean();
     }
 
-    /** Answers the files that are left. */
+    /** Deletes the notes' files, and returns those that remain. */
     private Set<ChunkReplica> delete(List<GarbageNote.LocalChunks> notes) {
         Set<ChunkReplica> left = new HashSet<>();
         List<ChunkReplica> together = new ArrayList<>();

@@ -17,18 +17,18 @@ import io.spillway.cluster.conscience.NodeFacts;
 import io.spillway.cluster.directory.SharedState;
 import io.spillway.cluster.directory.topology.GroupPlanner;
 
-/** What operators have said of nodes and volumes. It stands in the directory, so all nodes know it. */
+/** Stores operators' lock, drain and loss marks in the directory, where every node sees them. */
 public final class Marks {
     private static final RowCodec<Mark> ROWS = RowLayout.SERVICE_MARK.of((_, text) -> Mark.parse(text), Mark::text);
 
     private Marks() {}
 
-    /** By the ids of nodes and volumes. */
+    /** Returns all marks by node or volume ID. */
     public static Map<String, Mark> of(SharedState directory) {
         return ROWS.in(directory.texts()).all();
     }
 
-    /** Says something of a node or volume, or takes it back. */
+    /** Sets or clears the mark of a node or volume. */
     public static void set(SharedState directory, String id, Optional<Mark> mark) throws ObjectStoreException {
         if (mark.isPresent()) {
             ROWS.in(directory.texts()).put(id, mark.get());
@@ -37,7 +37,7 @@ public final class Marks {
         }
     }
 
-    /** What decides where the replicas and leaders of metadata groups go. */
+    /** Returns the constraints on placing the replicas and leaders of metadata groups. */
     public static GroupPlanner.Conditions conditions(Conscience conscience) {
         List<Conscience.NodeScore> nodes = conscience.nodeScores();
         Function<Mark, Set<String>> marked = mark -> nodes.stream().map(node -> node.node().toString())

@@ -30,11 +30,9 @@ public final class OrphanSweep {
     private final Optional<Instant> restored;
 
     /**
-     * Prepares a sweep.
-     *
-     * @param age longer than the longest write of one object or part
-     * @param restored when the directory was restored from backups, if it was: it does not know which writes were
-     *        committed between its backup and then, so what was sealed before and belongs to none is not taken for an orphan
+     * @param age must exceed the longest write of an object or part
+     * @param restored when the directory was restored from backups, if ever; older chunks are never treated as orphans,
+     *     since their commits may have been lost
      */
     public OrphanSweep(ChunkDirectory directory, Duration age, Optional<Instant> restored) {
         this.restored = restored;
@@ -69,7 +67,7 @@ public final class OrphanSweep {
         try {
             owner = volume.describe(chunk.id()).owner();
         } catch (ChunkException.NoSuchChunk _) {
-            return Verdict.OWNED; // removed meanwhile, by whom it belonged to
+            return Verdict.OWNED; // The chunk's owner deleted it meanwhile.
         } catch (ChunkException.CorruptChunk _) {
             return Verdict.UNEXPLAINED;
         }

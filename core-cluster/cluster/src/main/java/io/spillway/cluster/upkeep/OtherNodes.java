@@ -49,34 +49,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The other nodes of the cluster: probes them for the state of their volumes, and tells the conscience. A node that does not answer takes
- * no chunks until it does.
+ * Probes the other nodes for their volume status, and updates the conscience. An unresponsive node gets no new chunks.
  *
- * <p>As in SWIM, a node probes two others each second, whatever the cluster's size. Their answers name the nodes that have lately changed or
- * fallen silent, and this node then probes those itself.
+ * <p>As in SWIM, a node probes two peers each second, whatever the cluster's size. Responses name the nodes that
+ * recently changed or became unreachable, and this node then probes those itself.
  */
 public final class OtherNodes implements AutoCloseable {
-    /** Asked with the number of the last entry that the answer has to be as of. */
+    /** Lists a node's open reads, once it has applied the log index given in the request. */
     public static final String READS = "/reads";
     public static final String FACTS = "/facts";
-    /** Asked by the node that leads: whether the other one reaches it, and whether that has clients. */
+    /** Reports whether a node can reach the caller and has active clients, plus its gossip. */
     public static final String FOR_LEADER = "/for-leader";
     private static final String UNREACHED = "unreached";
     private static final String IN_USE = "in-use";
     private static final Logger LOG = LoggerFactory.getLogger(OtherNodes.class);
-    /** Whoever sends to a node that is silent for longer gives up. */
+    /** Connections to a node are aborted once it has been silent for this long. */
     private static final long GONE = Duration.ofSeconds(5).toNanos();
     private static final Duration EVERY = Duration.ofSeconds(1);
     private static final Duration FIRST_ANSWER = Duration.ofSeconds(1);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
-    /** After so long without an answer, a node counts as away. */
+    /** A node counts as unreachable after this long without a response. */
     private static final long SILENCE = Duration.ofSeconds(3).toNanos();
-    /** A restart takes less, and so does the change of a cable. After that, its copies are made anew on others. */
+    /** This allows for a restart or a cable change before the node's replicas are rebuilt elsewhere. */
     private static final long AWAY = Duration.ofMinutes(10).toNanos();
     /** Garbage collection waits so long for a node's open reads. After that, its readers of deleted objects may fail. */
     private static final long LONGEST_READ = Duration.ofSeconds(20).toNanos();
     private static final int PROBES = 2;
-    /** Rounds enough for news to reach a thousand nodes. */
+    /** Gossip lasts enough rounds to reach a thousand nodes. */
     private static final long NEWS = Duration.ofSeconds(10).toNanos();
 
     private final GroupMember self;
@@ -84,7 +83,6 @@ public final class OtherNodes implements AutoCloseable {
     private final Conscience conscience;
     private final BlockBuffers buffers;
     private final ClientUse clients;
-    /** As many as there are nodes, and have been since the start. */
     private final Map<NodeId, Other> others = new ConcurrentHashMap<>();
     private final PeriodicTask heartbeat;
     private volatile boolean hasLooked;
@@ -184,7 +182,7 @@ public final class OtherNodes implements AutoCloseable {
         return new Other(node, new NodeClient(address, node, self.certificates()));
     }
 
-    /** How another node is doing, or did when it last answered. */
+    /** The connection to one peer, and its last known status. */
     private final class Other {
         private final NodeId node;
         private final NodeClient client;
@@ -192,7 +190,7 @@ public final class OtherNodes implements AutoCloseable {
         private final Map<VolumeId, OtherNodeVolume> volumes = new ConcurrentHashMap<>();
         private volatile Optional<NodeFacts> told = Optional.empty();
         private volatile long heard = System.nanoTime();
-        /** Probed each second until it answers. */
+        /** A suspect peer is probed every second until it responds. */
         private volatile boolean isSuspect = true;
         private volatile int digest;
         private volatile long changed = System.nanoTime() - NEWS;
@@ -228,7 +226,7 @@ public final class OtherNodes implements AutoCloseable {
             }
         }
 
-        /** Empty if the node has not told them for too long. */
+        /** Fetches the peer's open reads. Returns none once it has failed to report them for too long. */
         private String reads(long applied) {
             try {
                 if (isSilent(SILENCE)) {
@@ -263,7 +261,8 @@ public final class OtherNodes implements AutoCloseable {
             answer.volumes().keySet().forEach(id -> volumes.computeIfAbsent(id,
                     _ -> new OtherNodeVolume(id, node, client, () -> status(id), buffers)));
             if (answer.absent().isEmpty()) {
-                // The copies on a volume that was taken out of the configuration are made anew. An absent one may come back.
+                // Drop volumes that were removed from the configuration, so that their replicas are rebuilt. An absent
+                // volume may return.
                 volumes.keySet().retainAll(answer.volumes().keySet());
             }
             String words = directory.leadsAny() || gossips()
@@ -308,9 +307,9 @@ public final class OtherNodes implements AutoCloseable {
     }
 
     /**
-     * The chunk files that readers on any node may still open, as {@link OpenReads#files} says.
+     * Returns the chunk files that readers on any node may still open.
      *
-     * @throws IOException if a node has only just stopped telling: then no file may go yet
+     * @throws IOException if a node recently stopped responding, in which case no file may be deleted yet
      */
     public Map<ChunkReplica, Long> reads(OpenReads own) throws IOException {
         long applied = directory.appliedIndex();
@@ -328,7 +327,7 @@ public final class OtherNodes implements AutoCloseable {
         return all;
     }
 
-    /** Tells another node how this one and its volumes are. */
+    /** Responds with the status of this node and its volumes. */
     public static void tellFacts(NodeCall call, Conscience conscience) throws IOException {
         call.answer(200, conscience.facts().encode().getBytes(StandardCharsets.UTF_8));
     }
@@ -341,7 +340,7 @@ public final class OtherNodes implements AutoCloseable {
         call.answer(200, words.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Tells another node what is read here. */
+    /** Responds with the chunk files that this node's readers may still open. */
     public static void tellReads(NodeCall call, MemberDirectory directory, OpenReads own) throws IOException {
         long applied = Long.parseLong(call.parameter("applied").orElse("0"));
         if (!directory.awaitApplied(applied, PATIENCE.dividedBy(2))) {

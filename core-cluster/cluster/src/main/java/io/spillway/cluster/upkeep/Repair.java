@@ -29,15 +29,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Rebuilds missing copies and fragments, the most endangered first. Then it moves and converts what is on a draining volume or does not
- * match its storage policy. All nodes share the work. Each {@link RepairPass} ends after a turn, so the counts stay fresh during a repair
+ * match its storage policy. All nodes share the work. Each {@link RepairPass} ends after a time slice, so the counts stay fresh during a repair
  * of days, and new damage never waits long behind moves.
  */
 public final class Repair implements AutoCloseable {
-    /** Its name for operators. */
+    /** The job name that operators see. */
     public static final String NAME = "repair";
-    /** In {@link Job.Progress#counts}: all metachunks with chunk files. */
+    /** This key of {@link Job.Progress#counts} counts all metachunks with chunk files. */
     public static final String EXAMINED = "examined";
-    /** Those whose rows the pass had to read. */
+    /** Counts the metachunk rows that the pass read. */
     public static final String READ = "rows-read";
     /** Files that this node has written since the last change of nodes or volumes. */
     public static final String MADE = "made";
@@ -55,7 +55,7 @@ public final class Repair implements AutoCloseable {
     /** The bytes of all metachunks with chunk files, and of those files. */
     static final String OBJECT_BYTES = "object-bytes";
     static final String STORED_BYTES = "stored-bytes";
-    /** Followed by a number: metachunks that survive exactly so many failures. */
+    /** The prefixes of the counters of metachunks that survive exactly N failures. */
     static final String SURVIVE_VOLUMES = "survive-volumes-";
     static final String SURVIVE_NODES = "survive-nodes-";
     /** Buckets whose reverse directory is incomplete. */
@@ -67,9 +67,9 @@ public final class Repair implements AutoCloseable {
     private static final Duration LONG_PAUSE = Duration.ofSeconds(10);
     private static final Duration IDLE_PAUSE = Duration.ofSeconds(30);
     private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
-    /** For which a pass writes files, at least. */
+    /** The minimum time for which a pass may write files. */
     private static final Duration TURN = Duration.ofSeconds(30);
-    /** A second more for so many rows, which a pass reads in a fraction of that. */
+    /** The time slice grows by a second per this many rows, which take a fraction of that to read. */
     private static final long ROWS_A_SECOND = 10_000;
     /** The reverse directory has no checksums, so all rows are read this often. */
     private static final long FULL_SCAN_MILLIS = Duration.ofDays(30).toMillis();
@@ -82,7 +82,7 @@ public final class Repair implements AutoCloseable {
     final Job job;
     private Instant next = Instant.MIN;
     private String state = "";
-    /** What the last run has left. */
+    /** The backlog that the last run left. */
     private long waiting = Long.MAX_VALUE;
     /** {@link #newWork} at the start of the last run, and when more of it may start the next. */
     private long knownWork;
@@ -104,23 +104,23 @@ public final class Repair implements AutoCloseable {
         this.scannedPeriod = counted.ended().orElseGet(clock::instant).toEpochMilli() / FULL_SCAN_MILLIS;
     }
 
-    /** How far the run is, or how the last one ended. */
+    /** Returns the progress of the current or last run. */
     public Job.Progress progress() {
         return job.state();
     }
 
-    /** The last pass that came to its end; empty if nodes or volumes have changed since. */
+    /** Returns the last completed pass; empty if nodes or volumes have changed since. */
     public Optional<Job.Progress> counted() {
         return Optional.of(counted)
                 .filter(last -> last.ended().isPresent() && last.reason().equals(reason(conscience.state())));
     }
 
-    /** Empty until a pass has counted, and while no object has chunk files. */
+    /** Returns the fault tolerance; empty until a pass has completed, or if no object has chunk files. */
     public Optional<FaultTolerance> tolerance() {
         return counted().filter(pass -> pass.count(OBJECT_BYTES) > 0).map(this::tolerance);
     }
 
-    /** Repair counts on a failed volume or node for some minutes. Until then, this assumes the worst of it. */
+    /** Computes the fault tolerance, subtracting offline volumes and nodes that repair has not written off yet. */
     private FaultTolerance tolerance(Job.Progress pass) {
         List<ChunkReplica> offline = conscience.volumes().stream().filter(volume -> pass.count(held(volume.id())) > 0)
                 .map(volume -> ChunkReplica.anyOn(volume.node(), volume.id()))
@@ -143,12 +143,12 @@ public final class Repair implements AutoCloseable {
                 .filter(last -> !last.counts().containsKey(at(node)) && last.count(Job.UNREAD) == 0).isPresent();
     }
 
-    /** In {@link Job.Progress#counts}: how many files a volume has. */
+    /** Returns the name of the counter of a volume's files. */
     public static String held(VolumeId volume) {
         return "on-" + volume;
     }
 
-    /** How many files a node has, also on volumes that are not known now. */
+    /** Returns the name of the counter of a node's files, including those on unknown volumes. */
     static String at(NodeId node) {
         return "at-" + node;
     }
@@ -173,7 +173,7 @@ public final class Repair implements AutoCloseable {
         }
     }
 
-    /** Not the whole text: it is kept with the progress. */
+    /** Hashes the topology, to keep the stored progress short. */
     private static String reason(String state) {
         return Integer.toHexString(state.hashCode());
     }
@@ -233,7 +233,7 @@ public final class Repair implements AutoCloseable {
         return clock.instant().plusMillis(Math.clamp(pause.toMillis(), least.toMillis(), LONGEST_PAUSE.toMillis()));
     }
 
-    /** Once a minute at most, since each pass meets it again. */
+    /** Logs a failure at most once a minute, since every pass repeats it. */
     private void warn(ChunkException failure) {
         if (clock.instant().isAfter(quietUntil)) {
             quietUntil = clock.instant().plus(Duration.ofMinutes(1));
@@ -241,7 +241,7 @@ public final class Repair implements AutoCloseable {
         }
     }
 
-    /** Builds the reverse directory of upgraded and restored buckets. For the leader. */
+    /** Builds the reverse directory of upgraded and restored buckets. Only the leader calls it. */
     public void indexBuckets() {
         if (counted.count(UNINDEXED) == 0 || !directory.levels().current().isAtLeast(FormatLevel.V24)) {
             return;
@@ -258,10 +258,10 @@ public final class Repair implements AutoCloseable {
         }
     }
 
-    /** What came of replacing a bad file. */
+    /** The outcome of replacing a damaged file. */
     enum Replacement {
         MADE,
-        /** Other files may be good, but nothing can be made of them now. */
+        /** Other files may be intact, but a rebuild is not possible now. */
         NOT_NOW, NO_GOOD_COPY
     }
 

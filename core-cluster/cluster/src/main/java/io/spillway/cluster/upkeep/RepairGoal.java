@@ -13,11 +13,11 @@ import io.spillway.cluster.placement.DataSecurity;
 import io.spillway.cluster.placement.StoragePolicy;
 
 /**
- * How a metachunk should be stored, and what it has.
+ * A metachunk's desired and actual storage.
  *
- * @param good the files that can be counted on
- * @param leaving those of them that should move
- * @param avoided volumes that must not get a new file
+ * @param good its available files
+ * @param leaving the available files that should move
+ * @param avoided the volumes that must not get a new file
  */
 record RepairGoal(Copies copies, StoragePolicy policy, List<ChunkReplica> good, List<ChunkReplica> leaving,
         Set<VolumeId> avoided) {
@@ -45,7 +45,7 @@ record RepairGoal(Copies copies, StoragePolicy policy, List<ChunkReplica> good, 
         return !policy.security().code().equals(stored(copies).code());
     }
 
-    /** What to restore for as long as it cannot be converted. */
+    /** Returns the redundancy scheme to maintain until a conversion is possible. */
     DataSecurity unconverted() {
         return converts() ? stored(copies) : policy.security();
     }
@@ -54,13 +54,13 @@ record RepairGoal(Copies copies, StoragePolicy policy, List<ChunkReplica> good, 
         return good.size() >= unconverted().needed();
     }
 
-    /** For a degraded metachunk, how many more files it can lose. */
+    /** Returns how many more files a degraded metachunk can lose; lower is more urgent. */
     int urgency() {
         DataSecurity security = unconverted();
         return good.size() < security.volumes() ? good.size() - security.needed() : NOT_URGENT;
     }
 
-    /** As the directory has it: what a chunk file says of itself may be damaged. */
+    /** Returns the digest from the directory, since a chunk file's own attributes may be corrupt. */
     static ChunkDigest digest(Copies copies) {
         return new ChunkDigest(Math.toIntExact(copies.length()), BlockChecksums.fromBytes(copies.blocks().bytes()));
     }

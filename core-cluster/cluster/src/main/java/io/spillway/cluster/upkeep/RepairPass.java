@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One walk over the containers. It takes its totals from the reverse directory, and reads only the metachunks of holdings that may need
- * work. It repairs those up to a given urgency for one turn, and counts the rest.
+ * work. It repairs those up to a given urgency for one time slice, and counts the rest.
  */
 final class RepairPass implements Job.Visitor, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RepairPass.class);
@@ -39,15 +39,15 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
     private final Job job;
     private final Scope scope;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    /** Batches: one is planned and one is committed while each disk works on another. */
+    /** The number of concurrent batches: one per disk, plus one being planned and one being committed. */
     private final int atOnce;
     private final Semaphore slots;
     private final ChunkRepairer.Batch batch = new ChunkRepairer.Batch();
     private @Nullable ContainerRef container;
     private int least = 1;
-    /** Empty while all rows of the container are read. */
+    /** Lists the holdings selected for reading, or is empty when all rows of the container are read. */
     private Optional<List<Holding>> selected = Optional.empty();
-    /** Counted from the first success, so that what cannot be repaired now takes nobody's turn. */
+    /** The time slice starts at the first success, so that unrepairable metachunks do not use it up. */
     private volatile Instant turnEnds = Instant.MAX;
     private OptionalInt left = OptionalInt.empty();
     private Duration searched = Duration.ZERO;
@@ -189,7 +189,7 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
         }
     }
 
-    /** Counts what a metachunk still needs, and corrects the totals, which take all its files for good. */
+    /** Counts a metachunk's remaining work, and corrects the totals, which assume that all its files are available. */
     private void count(RepairGoal goal) {
         Copies row = goal.copies();
         total(Redundancy.of(row.replicas()), -1, -row.length());
@@ -205,14 +205,14 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
         }
     }
 
-    /** The nodes that have a good file draw lots for each metachunk, so that they share the work. */
+    /** Assigns each metachunk to one node with a readable file by rendezvous hashing, which spreads the work. */
     private boolean isOurs(RepairGoal goal) {
         return goal.good().stream().filter(conscience::isReadable).map(file -> conscience.located(file).node())
                 .min(Comparator.comparingLong(node -> lot(node, goal.copies()))).filter(conscience::isThisNode)
                 .isPresent();
     }
 
-    /** Every node works out the same number. The odd factor spreads it evenly. */
+    /** Returns a hash that is the same on every node. The odd multiplier spreads it evenly. */
     private static long lot(NodeId node, Copies copies) {
         long metachunk = 31L * copies.owner().hashCode() + copies.index();
         return (node.value().getLeastSignificantBits() ^ metachunk) * 0x9E3779B97F4A7C15L;

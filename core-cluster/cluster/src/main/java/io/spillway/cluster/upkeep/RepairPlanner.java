@@ -31,14 +31,14 @@ import io.spillway.cluster.store.NewChunks;
 /** Compares metachunks and holdings with their storage policies, and chooses volumes. It reads no disk. */
 record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePolicies policies, InstantSource clock,
         RandomGenerator random) {
-    /** Any slot and location. */
+    /** A policy with no slot or location constraint. */
     private static final StoragePolicy ANYWHERE = StoragePolicy.copies(1);
 
     private Placement placement() {
         return new Placement(conscience, random);
     }
 
-    /** A container that names a policy means it; the others have at least the default for so many nodes. */
+    /** Returns the minimum replica count: the cluster's default, or 1 if the bucket or its namespace names a policy. */
     int leastCopies(ContainerRef container) {
         return directory.findContainer(container).filter(entry -> namedPolicy(entry).isEmpty()).isPresent()
                 ? policies.standardCopies(conscience.nodes())
@@ -57,7 +57,7 @@ record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePol
                 : policy.asCopies(conscience.nodes()));
     }
 
-    /** @param least copies, unless a rule has given the object another storage policy */
+    /** @param least the minimum replica count, unless a rule has assigned the object a storage policy */
     RepairGoal goal(Copies copies, int least) {
         List<ChunkReplica> good = copies.replicas().stream().filter(conscience::isGood).toList();
         StoragePolicy policy = assigned(copies.policy(), copies.length()).orElseGet(() -> ANYWHERE.with(
@@ -72,14 +72,14 @@ record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePol
                 && placement().suits(goal.policy(), goal.good());
     }
 
-    /** What the metachunks of a holding may need. */
+    /** Classifies the repair work that the metachunks of a holding may need. */
     enum Need {
         NOTHING, REBUILD,
         /** Each of the holding's chunks must move. */
         MOVE,
-        /** Its metachunks have the wrong shape. */
+        /** The metachunks have the wrong redundancy scheme, or too many files on one node. */
         RESHAPE,
-        /** Only their rows tell whether they follow their policy's rule on locations. */
+        /** The metachunks' rows must be read to check them against their policy's location rule. */
         CHECK
     }
 
@@ -117,7 +117,7 @@ record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePol
     record Plan(List<ChunkReplica> files, List<ChunkReplica> fresh, boolean converts) {}
 
     /**
-     * Empty if nothing can be improved now.
+     * Plans a repair, or returns empty if nothing can be improved now.
      *
      * @param rules the policy whose slots and locations apply
      */
@@ -181,7 +181,7 @@ record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePol
         if (files.isEmpty()) {
             return former;
         }
-        // A copy that is only away is better than none, as long as no other can be made.
+        // Keep an offline replica while no replacement can be written.
         files.addAll(former.stream()
                 .filter(copy -> !goal.good().contains(copy) && !conscience.isGood(copy) && conscience.mayReturn(copy))
                 .limit(count - files.size()).toList());

@@ -22,7 +22,7 @@ public final class UpkeepJobs extends RecurringJobs {
 
     private final Map<String, Kind> kinds = new LinkedHashMap<>();
 
-    /** @param interval between two looks for work */
+    /** @param interval the time between checks for work */
     private record Kind(Job job, Duration interval, BooleanSupplier applies, PeriodicTask.Work pass) {}
 
     /** @param encryptsExisting whether the configuration asks for the encryption of existing objects */

@@ -39,18 +39,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads every chunk file of this node again and again, and compares it with what the directory knows. One that is damaged, unreadable or missing is
- * replaced from another copy. Without one, the object is told as damaged.
+ * Scrubs this node's chunk files periodically against the directory's checksums. A corrupt, unreadable or missing file
+ * is rebuilt from other replicas. If there are none, the object is reported as damaged.
  */
 public final class Verification {
-    /** Its name for operators. */
+    /** The job name that operators see. */
     public static final String NAME = "verify";
-    /** In {@link Job.Progress#counts}: chunk files that were read, and their bytes. */
+    /** These keys of {@link Job.Progress#counts} count the chunk files read and their bytes. */
     public static final String EXAMINED = "examined";
     public static final String BYTES = "bytes";
-    /** Damaged or missing ones that were replaced. */
+    /** Counts the corrupt or missing files that were replaced. */
     public static final String REPLACED = "replaced";
-    /** Damaged or missing ones without a good copy elsewhere. */
+    /** Counts the corrupt or missing files that have no intact replica. */
     public static final String DAMAGED = "damaged";
 
     private static final Logger LOG = LoggerFactory.getLogger(Verification.class);
@@ -61,9 +61,8 @@ public final class Verification {
             loss -> List.of(loss.getValue().since().toEpochMilli(), loss.getKey().replace('\n', ' '),
                     loss.getValue().text()));
     private static final String REGULAR = "regular";
-    /** More are not told one by one. */
     private static final int MOST_TOLD = 100;
-    /** So slow that nobody notices. */
+    /** The minimum scrub rate in bytes per second, which is too low to affect clients. */
     private static final long LEAST_PACE = 1 << 20;
 
     private final ChunkDirectory directory;
@@ -77,7 +76,7 @@ public final class Verification {
     private final Object replacing = new Object();
     private volatile Refetch refetch = (_, _, _) -> {};
 
-    /** @param every within this time, each file is read once */
+    /** @param every the period within which each file is read once */
     public Verification(ChunkDirectory directory, Conscience conscience, Repair repair, NodeGeneration generation,
             NodeId self, Duration every,
             InstantSource clock) {
@@ -90,12 +89,12 @@ public final class Verification {
         this.job = new Job(NAME, directory, self, clock);
     }
 
-    /** How far the run is, or how the last one ended. */
+    /** Returns the progress of the current or last run. */
     public Job.Progress progress() {
         return job.state();
     }
 
-    /** Goes on with a run, or begins one in time. */
+    /** Resumes a scrub, or starts one if it is due. */
     public synchronized void runIfDue() throws InterruptedException {
         Optional<String> revert = generation.uncheckedRevert();
         if (revert.isPresent()) {
@@ -103,7 +102,7 @@ public final class Verification {
             return;
         }
         Job.Progress last = job.state();
-        // The rest of the time is for what is slower than thought.
+        // Leave a fifth of the period as slack for slow runs.
         Duration between = every.multipliedBy(4).dividedBy(5);
         if (last.ended().isPresent() && last.reason().equals(REGULAR)
                 && clock.instant().isBefore(last.begun().plus(between))) {
@@ -214,7 +213,7 @@ public final class Verification {
         }
     }
 
-    /** Looks at what readers have found damaged or missing since the last time. */
+    /** Verifies the metachunks that readers have reported since the last call. */
     public void lookAtDoubts() throws InterruptedException {
         for (Doubt doubt : conscience.doubts()) {
             if (doubt.index() == Doubt.TAMPERED) {
@@ -234,7 +233,7 @@ public final class Verification {
         }
     }
 
-    /** Forgets damage of objects that were deleted or put again. */
+    /** Clears the damage records of objects that were deleted or overwritten. */
     public void forgetOldDamage() throws ObjectStoreException {
         for (String name : ROWS.in(directory.texts()).ids()) {
             String[] words = name.split("/", 3);
@@ -248,16 +247,16 @@ public final class Verification {
         }
     }
 
-    /** What an object has lost for good. */
+    /** Unrecoverable damage to one object. */
     public record Loss(Instant since, String text) {}
 
-    /** What is damaged for good, as far as it was found, by object. */
+    /** Returns the unrecoverable damage found so far, by object. */
     public static Map<String, Loss> damage(SharedState directory) {
         return ROWS.in(directory.texts()).all().values().stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (one, _) -> one));
     }
 
-    /** The versions and parts that it is of. */
+    /** Returns the IDs of the versions and parts with unrecoverable damage. */
     public static Set<String> damagedOwners(SharedState directory) {
         return ROWS.in(directory.texts()).ids().stream()
                 .map(name -> name.split("/", 3)[1]).collect(Collectors.toSet());
@@ -272,7 +271,7 @@ public final class Verification {
         }
     }
 
-    /** Answers whether the copy is whole. */
+    /** Verifies a replica, repairs it if needed, and returns whether it was intact. */
     private boolean examine(ContainerRef container, Copies copies, ChunkReplica copy) throws InterruptedException {
         Optional<ChunkVolume> volume = conscience.volume(copy.volume());
         if (volume.isEmpty()) {
@@ -284,10 +283,10 @@ public final class Verification {
         } catch (ChunkException e) {
             Optional<VolumeFault> fault = fault(volume.get(), e);
             if (fault.isEmpty()) {
-                LOG.debug("a chunk cannot be looked at now", e);
+                LOG.debug("cannot verify a chunk now", e);
             } else {
                 synchronized (replacing) {
-                    // It may have been released between the look at the directory and the disk.
+                    // The replica may have been released since its row was read.
                     Optional<Copies> now = copies(container, copies.owner(), copies.index())
                             .filter(row -> row.replicas().contains(copy));
                     if (now.isPresent()) {
@@ -308,7 +307,10 @@ public final class Verification {
         }
     }
 
-    /** Empty if the failure says nothing about the file. One that cannot be read on a disk that works has a bad sector. */
+    /**
+     * Maps a failure to a volume fault, or to empty if it says nothing about the file. An unreadable file on a working
+     * disk has a bad sector.
+     */
     private Optional<VolumeFault> fault(ChunkVolume volume, ChunkException failure) {
         return switch (failure) {
             case ChunkException.NoSuchChunk _ -> Optional.of(VolumeFault.MISSING_CHUNK);
@@ -332,12 +334,12 @@ public final class Verification {
         return container + "/" + owner + "/" + index;
     }
 
-    /** What could not be read once may be readable again, after a cable was changed. */
+    /** Clears a damage record, since an unreadable file can recover, for example after a cable is replaced. */
     private void forget(String damage) {
         try {
             ROWS.in(directory.texts()).delete(damage);
         } catch (ObjectStoreException e) {
-            LOG.debug("the next run tries again to forget it", e);
+            LOG.debug("cannot clear a damage record; the next run retries", e);
         }
     }
 
@@ -350,7 +352,7 @@ public final class Verification {
             }
             case NOT_NOW -> {
                 job.count(Repair.WAITING, 1);
-                LOG.warn("{}, and no copy can be made in its place now; look at: spillway volume list",
+                LOG.warn("{}, and it cannot be rebuilt now; see: spillway volume list",
                         why.getMessage());
             }
             case NO_GOOD_COPY -> {
@@ -370,7 +372,7 @@ public final class Verification {
         }
     }
 
-    /** Names what replaces a version's local bytes from its copy in a target. */
+    /** Sets the callback that restores a version's local data from a target. */
     public void refetchBy(Refetch from) {
         refetch = from;
     }
@@ -401,14 +403,14 @@ public final class Verification {
         }
     }
 
-    /** The object that a metachunk is of. */
+    /** Returns the display name of a metachunk's object. */
     private String of(ContainerRef container, String owner) throws ObjectStoreException {
         String bucket = directory.findContainer(container).map(entry -> entry.name().value()).orElse("a bucket");
         return directory.keyOf(container, owner).map(key -> bucket + "/" + key)
                 .orElse("part of an upload to " + bucket);
     }
 
-    /** Reads a copy through, and compares it with what the directory knows. */
+    /** Reads a whole replica, and verifies it against the directory's checksums. */
     private static void read(ChunkVolume volume, ChunkReplica copy, Copies copies) throws ChunkException {
         ChunkDigest digest = RepairGoal.digest(copies).of(copy);
         try (ChunkReader reader = volume.openOnce(copy.chunk(), digest)) {

@@ -32,7 +32,7 @@ public final class VolumeSweeper implements AutoCloseable {
             pass -> List.of(pass.full, pass.from, pass.next, pass.cursor.map(ChunkId::value)));
     private static final Logger LOG = LoggerFactory.getLogger(VolumeSweeper.class);
     private static final int PAGE = 1000;
-    /** More would only queue for the directory's readers. */
+    /** More threads would only queue for the directory's readers. */
     private static final int THREADS = 16;
     private static final Duration CHECKPOINT_EVERY = Duration.ofSeconds(30);
     /** An examined chunk can become an orphan later, if its object is deleted while the volume is given up. */

@@ -1,7 +1,6 @@
 /**
- * What the node does on its own account to keep its volumes in order: it removes bytes that garbage notes release when they are due,
- * sweeps chunk files that no write owns, makes copies that are missing, moves those that are in the wrong place, and reads all of them
- * in turn. It also asks the other nodes how they are, and tells the conscience. It decides nothing about objects: commits do.
+ * Background maintenance of a node's volumes: garbage collection, orphan sweeps, repair, balancing, scrubbing and peer
+ * monitoring. Decisions about objects belong to the directory's commits.
  */
 @NullMarked
 package io.spillway.cluster.upkeep;

@@ -53,9 +53,9 @@ import io.spillway.cluster.upkeep.Verification;
 
 /** The cluster as one of its nodes sees it. */
 public final class NodeView implements ClusterView {
-    /** Rows of one short read of a container's file. */
+    /** Small pages keep each read of a container's database short. */
     private static final int PAGE = 500;
-    /** An object that is overwritten faster than its rows can be read this often is left for later. */
+    /** The lookup gives up if the object is overwritten during this many attempts. */
     private static final int ATTEMPTS = 5;
 
     private final VolumeOwner identity;
@@ -106,7 +106,7 @@ public final class NodeView implements ClusterView {
                 + " configuration; its data is rebuilt from other copies");
         Stream<String> policies = node.policies().isEmpty() || node.policies().equals(this.policies.digest())
                 ? Stream.empty()
-                : Stream.of("its storage policies are not those of node " + identity.node()
+                : Stream.of("its storage policies differ from those of node " + identity.node()
                         + ". Give all nodes the same \"storage-policies\" and \"storage-policy.default\", and restart them");
         return Stream.concat(absent, policies).toList();
     }
@@ -132,8 +132,7 @@ public final class NodeView implements ClusterView {
                 repair.counted().filter(pass -> pass.count(Repair.UNAVAILABLE) > 0).stream()
                         .map(pass -> new DamageReport("unavailable objects", Plural
                                 .count(pass.count(Repair.UNAVAILABLE), "chunk")
-                                + " cannot be read or rebuilt until a failed disk or node returns. If a disk is lost for good, run"
-                                + " \"spillway volume abandon VOLUME\"; then \"spillway object lost\" names the objects",
+                                + " cannot be read or rebuilt until a failed disk or node returns. If a disk is permanently lost, run \"spillway volume abandon VOLUME\"; then \"spillway object lost\" names the objects",
                                 pass.begun(), 1)),
                 SalvageStatus.all(directory.texts()).stream()
                         .filter(salvage -> directory.findContainer(salvage.ref()).isPresent())
@@ -170,8 +169,7 @@ public final class NodeView implements ClusterView {
                 .map(GroupMap.Group::id).toList();
         stoppedSince.keySet().retainAll(stopped);
         return stopped.stream().map(id -> new DamageReport("directory group " + id,
-                "it has no quorum, so its buckets are unavailable. Start its nodes, which \"spillway cluster groups\" names."
-                        + " If they are lost for good: spillway cluster recover-group " + id,
+                "it has no quorum, so its buckets are unavailable. Start its nodes, which \"spillway cluster groups\" names. If they are permanently lost: spillway cluster recover-group " + id,
                 stoppedSince.computeIfAbsent(id, _ -> directory.time()), 1));
     }
 
@@ -229,7 +227,7 @@ public final class NodeView implements ClusterView {
                         versions(container, ref.key()), metachunks);
             }
         }
-        throw new ObjectStoreException.Unavailable(ref + " changes too fast to be looked at; ask again",
+        throw new ObjectStoreException.Unavailable(ref + " keeps changing; try again",
                 Duration.ofSeconds(1));
     }
 
@@ -250,7 +248,7 @@ public final class NodeView implements ClusterView {
         return version.get();
     }
 
-    /** The key itself is the first of those that begin with it. */
+    /** Lists a key's versions by prefix, where the key itself sorts first. */
     private List<VersionListing.Entry> versions(ContainerEntry container, ObjectKey key) throws ObjectStoreException {
         return directory.versions(container.ref(),
                 new VersionListRequest(key.value(), "", "", Optional.empty(), ObjectPlacement.VERSIONS)).entries()
@@ -258,7 +256,7 @@ public final class NodeView implements ClusterView {
                 .filter(entry -> entry.key().equals(key)).toList();
     }
 
-    /** All of the version's rows; fewer than it has if it went in between. */
+    /** Returns the version's metachunks; the list is incomplete if the version was deleted meanwhile. */
     private List<ObjectPlacement.Metachunk> metachunks(ContainerEntry container, ObjectVersion version)
             throws ObjectStoreException {
         List<ObjectPlacement.Metachunk> all = new ArrayList<>();

@@ -1,6 +1,6 @@
 /**
- * The cluster as its administrator sees it, told from the directory and the conscience. It decides nothing and opens
- * no chunk.
+ * Builds the administrator's view of the cluster from the directory and the conscience. It changes nothing and opens no
+ * chunk.
  */
 @NullMarked
 package io.spillway.cluster.view;

@@ -57,7 +57,7 @@ class RecalledChunksTest {
             other[290_000] ^= 1;
             assertThatExceptionOfType(ObjectStoreException.Damaged.class).isThrownBy(
                     () -> node.localChunks().store(container, generation, write, BytesSource.of(other)))
-                    .withMessageContaining("metachunk 0 of bucket/key are not those that were stored");
+                    .withMessageContaining("metachunk 0 of bucket/key does not match its checksums");
             assertThat(chunkFiles()).isEqualTo(1);
 
             assertThat(node.localChunks().store(container, generation, write, BytesSource.of(body))).hasSize(1);

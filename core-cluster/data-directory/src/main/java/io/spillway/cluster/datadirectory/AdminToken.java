@@ -17,7 +17,7 @@ public final class AdminToken {
 
     private AdminToken() {}
 
-    /** The token in the file, which is made if there is none. */
+    /** Returns the token, creating its file if necessary. */
     public static Secret ensure(Path dataDirectory, SecureRandom random) throws CredentialsException {
         Path file = dataDirectory.resolve(NAME);
         try {
@@ -47,7 +47,7 @@ public final class AdminToken {
         }
     }
 
-    /** None begins with a dash, which a command line may take for an option. */
+    /** Generates a token without a leading dash, which a command line could mistake for an option. */
     public static String generate(SecureRandom random, int bytes) {
         byte[] drawn = new byte[bytes];
         random.nextBytes(drawn);

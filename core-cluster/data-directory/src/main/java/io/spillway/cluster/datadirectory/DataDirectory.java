@@ -15,8 +15,8 @@ import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.format.FormatLevel;
 
 /**
- * A data directory that this process holds. It is complete once it has its identity file; until then it has the
- * identity under a provisional name, so that an initialisation that was cut short goes on with the same ids.
+ * A data directory locked by this process. It is complete once it has its identity file. Until then the identity has a
+ * provisional name, so that an interrupted initialisation resumes with the same IDs.
  */
 public final class DataDirectory implements AutoCloseable {
     /** The folder that keeps the metadata of format 1 from its migration until {@code upgrade finish}. */
@@ -24,9 +24,9 @@ public final class DataDirectory implements AutoCloseable {
     private static final String IDENTITY = "identity";
     private static final String PROVISIONAL_IDENTITY = "identity.new";
     private static final String LOCK = "lock";
-    /** Stands in a directory that is being restored, until that is complete. */
+    /** The marker file of an unfinished restore. */
     private static final String RESTORING = "restoring";
-    /** The cluster and the volumes keep to folders of their own; this one is their common root. */
+    /** The files that this class manages in the root. Metadata and volumes have their own folders. */
     private static final Set<String> OWN_NAMES = Set.of(IDENTITY, PROVISIONAL_IDENTITY, LOCK);
 
     private final Path path;
@@ -40,10 +40,9 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Takes the folder for this process, and makes it where there is none.
+     * Locks the folder for this process, creating it if necessary.
      *
-     * @throws DataDirectoryException if another process holds it, it belongs to something else, or it was written by
-     *         a newer release
+     * @throws DataDirectoryException if it is in use, holds unrelated files, or was written by a newer release
      */
     public static DataDirectory claim(Path path) throws DataDirectoryException {
         try {
@@ -56,9 +55,9 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Takes an empty folder, or a new one, for a restore. What a restore that was cut short has left there is removed.
+     * Locks an empty or new folder for a restore, and removes the leftovers of an interrupted one.
      *
-     * @throws DataDirectoryException if there is anything else in it, or another process holds it
+     * @throws DataDirectoryException if it holds anything else or is in use
      */
     public static DataDirectory claimForRestore(Path path) throws DataDirectoryException {
         try {
@@ -86,7 +85,7 @@ public final class DataDirectory implements AutoCloseable {
         DirectoryLock lock = DirectoryLock.take(path.resolve(LOCK));
         try {
             Optional<NodeIdentity> identity = identityOf(path);
-            // A killed process has left its addresses.
+            // Remove the run file that a killed process may have left.
             RunFile.remove(path);
             return new DataDirectory(path, lock, identity);
         } catch (DataDirectoryException | IOException e) {
@@ -119,7 +118,7 @@ public final class DataDirectory implements AutoCloseable {
         return identity;
     }
 
-    /** The identity to initialise this directory with: the one of an attempt that was cut short, else the given. */
+    /** Starts initialisation, and returns the identity of an interrupted attempt or else a new one. */
     public NodeIdentity begin(Supplier<NodeIdentity> fresh) throws DataDirectoryException {
         Path provisional = path.resolve(PROVISIONAL_IDENTITY);
         try {
@@ -140,12 +139,12 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Ends what {@link #begin} began: from now on the directory is complete. */
+    /** Completes initialisation by making the provisional identity permanent. */
     public void complete() throws DataDirectoryException {
         try {
             FileTrees.move(path.resolve(PROVISIONAL_IDENTITY), path.resolve(IDENTITY));
             identity = identityOf(path);
-            // Of no effect beside an identity, so a crash may come before.
+            // The marker is ignored once the identity exists, so a crash before this line is harmless.
             Files.deleteIfExists(path.resolve(RESTORING));
         } catch (IOException e) {
             throw new DataDirectoryException("the data directory " + path + " cannot be completed: " + e, e);
@@ -182,7 +181,7 @@ public final class DataDirectory implements AutoCloseable {
     private static void refuseUnfinishedRestore(Path path) throws DataDirectoryException {
         if (Files.exists(path.resolve(RESTORING)) && !isComplete(path)) {
             throw new DataDirectoryException("a restore into " + path
-                    + " was cut short, or was a rehearsal; run the restore, or remove the folder");
+                    + " was interrupted, or was a rehearsal; run the restore, or remove the folder");
         }
     }
 
@@ -217,7 +216,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** A folder with files of something else is left alone: somebody mistyped a path, or mounted another disk there. */
+    /** Rejects a folder with unrelated files, which suggests a mistyped path or the wrong disk. */
     private static void refuseForeign(Path path) throws DataDirectoryException, IOException {
         if (!Files.exists(path)) {
             return;

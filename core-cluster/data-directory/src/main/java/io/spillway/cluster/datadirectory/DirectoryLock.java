@@ -41,7 +41,10 @@ final class DirectoryLock implements AutoCloseable {
         }
     }
 
-    /** It does not try the lock, which could fail a start. A process that began after the file was written only has the same id. */
+    /**
+     * Returns the live process named in the lock file, without trying the lock, which could make a startup fail. A
+     * process younger than the file has merely reused the ID.
+     */
     static Optional<Long> lastHolder(Path file) {
         try {
             Instant written = Files.getLastModifiedTime(file).toInstant();

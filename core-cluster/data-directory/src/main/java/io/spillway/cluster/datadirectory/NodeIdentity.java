@@ -16,10 +16,10 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 
 /**
- * Whose a data directory is, made once.
+ * The cluster and node that own a data directory.
  *
- * @param format of the data directory. It follows the directory's format level, so that an earlier release refuses the folder by name
- * @param created in whole seconds
+ * @param format the data format, which follows the metadata's format level so that older releases reject the folder
+ * @param created the creation time in whole seconds
  */
 public record NodeIdentity(int format, ClusterId cluster, NodeId node, Instant created) {
     /** The newest format that this release reads, and that of new installations. */

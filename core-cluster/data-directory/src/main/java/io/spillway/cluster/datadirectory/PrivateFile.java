@@ -28,12 +28,12 @@ public final class PrivateFile {
         write(path, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The same with the content of another file, whoever may read that. */
+    /** Copies a file atomically and durably, with owner-only permissions. */
     public static void copy(Path from, Path to) throws IOException {
         write(to, Files.readAllBytes(from));
     }
 
-    /** The same with bytes. */
+    /** Replaces a file atomically and durably. */
     public static void write(Path path, byte[] content) throws IOException {
         Path temporary = path.resolveSibling("." + path.getFileName() + TEMPORARY_SUFFIX);
         Files.deleteIfExists(temporary);
@@ -45,7 +45,7 @@ public final class PrivateFile {
             }
             channel.force(true);
         }
-        // Other nodes take the newer file, also if the clock was ahead when the former one was written.
+        // Keep modification times increasing even if the clock went back, since other nodes adopt the newer file.
         long former = Files.exists(path) ? Files.getLastModifiedTime(path).toMillis() : 0;
         if (Files.getLastModifiedTime(temporary).toMillis() <= former) {
             Files.setLastModifiedTime(temporary, FileTime.fromMillis(former + 1));

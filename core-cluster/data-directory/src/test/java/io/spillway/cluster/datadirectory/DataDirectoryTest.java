@@ -64,7 +64,7 @@ class DataDirectoryTest {
             Files.createDirectories(folder.resolve("directory/containers"));
         }
         assertThatExceptionOfType(DataDirectoryException.class).isThrownBy(() -> DataDirectory.claim(folder))
-                .withMessageContaining("cut short");
+                .withMessageContaining("was interrupted");
         try (DataDirectory again = DataDirectory.claimForRestore(folder)) {
             assertThat(folder.resolve("directory")).doesNotExist();
             again.begin(() -> NodeIdentity.fresh(CLOCK));

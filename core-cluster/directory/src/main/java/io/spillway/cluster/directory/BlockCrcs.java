@@ -5,7 +5,7 @@ import java.util.HexFormat;
 
 import io.spillway.cluster.api.digest.Digests;
 
-/** CRC32C of each block of 256 KiB of a metachunk, four bytes a block, big end first; kept and given back as they are. */
+/** The CRC32C of each 256 KiB block of a metachunk, as four big-endian bytes per block. */
 public final class BlockCrcs {
     private final byte[] bytes;
 
@@ -20,7 +20,7 @@ public final class BlockCrcs {
         return bytes.clone();
     }
 
-    /** SHA-256 over them, lower-case hex: what a pack says of the metachunk. */
+    /** Returns the SHA-256 of the checksums in lower-case hex, which a pack records for the metachunk. */
     public String digest() {
         return HexFormat.of().formatHex(Digests.sha256().digest(bytes));
     }

@@ -10,8 +10,8 @@ public sealed interface ContainerCommand extends Command
     ContainerRef container();
 
     /**
-     * How long after the command what it leaves behind in targets may be removed. Carried by the command, because
-     * configuration is not read when it is applied.
+     * The grace period before remote objects that a command orphans may be deleted. The command carries it because
+     * applying a command reads no configuration.
      */
     record Graces(Duration remote) {}
 }

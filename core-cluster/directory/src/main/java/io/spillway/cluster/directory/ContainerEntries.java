@@ -11,12 +11,15 @@ import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 
-/** Containers by name. Creation and removal take several commits; one that a crash cut short is driven on at start. */
+/**
+ * Looks up, creates and deletes containers. Creation and deletion take several commits, and resume at startup after a
+ * crash.
+ */
 public interface ContainerEntries {
     /**
-     * Waits until everything can be read here that was answered anywhere before this call. Whatever is read next may be newer.
+     * Waits until this node can read every write that any node acknowledged before this call.
      *
-     * @throws ObjectStoreException.Unavailable if this node does not reach the others
+     * @throws ObjectStoreException.Unavailable if this node cannot reach the others
      */
     void awaitCurrent() throws ObjectStoreException.Unavailable;
 
@@ -40,14 +43,14 @@ public interface ContainerEntries {
 
     boolean hasAccount(AccountName account);
 
-    /** All accounts, by name. */
+    /** Returns all accounts, sorted by name. */
     List<AccountName> accounts();
 
     /** Whether an operator has added a webhook of this name for the account, or for all. */
     boolean hasWebhook(AccountName account, String name);
 
     /**
-     * Takes the name and makes the container's file.
+     * Reserves the name and creates the container's file.
      *
      * @return {@link Outcome.Created}, or {@link Refusal.NameTaken}, or unknown
      */
@@ -56,12 +59,16 @@ public interface ContainerEntries {
         return createContainer(account, name, storagePolicy, /* locking= */ false);
     }
 
-    /** @param locking whether it keeps all versions from the beginning, and locks them */
+    /**
+     * Creates a container.
+     *
+     * @param locking whether versioning and Object Lock are enabled from the start
+     */
     Outcome createContainer(AccountName account, ContainerName name, Optional<StoragePolicyName> storagePolicy,
             boolean locking);
 
     /**
-     * Makes a container that another site has, to take its changes over.
+     * Creates a site replica of another site's container.
      *
      * @return {@link Outcome.Created}, or {@link Refusal.NameTaken}, or unknown
      */
@@ -84,13 +91,13 @@ public interface ContainerEntries {
      */
     record ContainerEntry(ContainerRef ref, AccountName account, ContainerName name, long incarnation,
             Instant created, Optional<StoragePolicyName> storagePolicy, State state) {
-        /** How far creation or removal has been driven; what was begun is driven on after a crash. */
+        /** The progress of a container's creation or deletion, from which it resumes after a crash. */
         public enum State {
             /** The name is taken; the file may not be there yet. */
             CREATING,
-            /** The same, and the file will lock objects. */
+            /** The container is being created with Object Lock enabled. */
             CREATING_LOCKING,
-            /** The same, and another site writes to the file. */
+            /** The container is being created as a site replica. */
             CREATING_FOLLOWING, ACTIVE,
             /** Removal has been asked for; the file decides whether it is empty. */
             CLOSING,

@@ -45,13 +45,16 @@ public interface ContainerRows extends VersionRows {
     record Copies(String owner, int index, long length, WriteId write, BlockCrcs blocks, List<ChunkReplica> replicas,
             boolean isRemote, Optional<StoragePolicyName> policy) {}
 
-    /** The metachunk of each version; none of one that is gone, or has several. For small objects, many at one look. */
+    /**
+     * Looks up the single metachunk of many small versions in one read. A result is empty if the version is deleted or
+     * has several.
+     */
     List<Optional<Metachunk>> only(ContainerRef container, List<VersionId> versions) throws ObjectStoreException;
 
     /** A page of current versions in key order; keys folded by a delimiter are skipped by index, not scanned. */
     VersionPage list(ContainerRef container, ListRequest request) throws ObjectStoreException;
 
-    /** As {@link #list}, with the details of every object and folder marker. */
+    /** Lists like {@link #list}, adding the details of every object and folder marker. */
     FileOperations.DetailedListing listDetails(ContainerRef container, ListRequest request) throws ObjectStoreException;
 
     Optional<StoredLifecycle> lifecycle(ContainerRef container) throws ObjectStoreException;
@@ -59,7 +62,10 @@ public interface ContainerRows extends VersionRows {
     /** The containers' settings documents. */
     ContainerDocuments documents();
 
-    /** What lifecycle rules will delete, if there are any. It is in memory, since every read and write of an object asks. */
+    /**
+     * Returns the expiry deadlines of the lifecycle rules, if any. They are cached because every object read and write
+     * needs them.
+     */
     Optional<Deadlines> deadlines(ContainerRef container) throws ObjectStoreException;
 
     /** How the container locks objects; empty if it does not. It is in memory, so that every write may ask. */
@@ -76,10 +82,12 @@ public interface ContainerRows extends VersionRows {
 
     WriteState write(ContainerRef container, WriteId write) throws ObjectStoreException;
 
-    /** The container's rules for events. */
     List<NotificationRule> notifications(ContainerRef container) throws ObjectStoreException;
 
-    /** Whether somebody follows the container's changes. It is in memory, since every write asks; false if nobody can tell. */
+    /**
+     * Returns whether the change log has a follower, or false if that is unknown. It is cached because every write
+     * needs it.
+     */
     boolean isFollowed(ContainerRef container);
 
     /** The container's own tags. */
@@ -92,10 +100,9 @@ public interface ContainerRows extends VersionRows {
      */
     record UploadEntry(UploadId id, UploadHead head, Instant begun, Optional<VersionId> completed) {}
 
-    /** What a multipart upload was begun with. The condition is checked when it is completed. */
+    /** The parameters with which a multipart upload was created. The condition is checked at completion. */
     record UploadHead(ObjectKey key, ObjectAttributes attributes, Tags tags, Optional<ChecksumAlgorithm> checksum,
             Checksum.Kind kind, StoragePolicyName storagePolicy, WriteCondition condition, ObjectLock lock) {
-        /** Of one for which nobody asked for a lock. */
         public UploadHead(ObjectKey key, ObjectAttributes attributes, Tags tags,
                 Optional<ChecksumAlgorithm> checksum, Checksum.Kind kind, StoragePolicyName storagePolicy,
                 WriteCondition condition) {
@@ -115,15 +122,14 @@ public interface ContainerRows extends VersionRows {
         }
     }
 
-    /** What the directory knows of a write. */
     enum WriteState {
-        /** Never heard of, or over and forgotten: none of its chunk files is referred to. */
+        /** The write never began or its record was deleted, so nothing references its chunk files. */
         UNKNOWN,
         /** Begun; chunks may be staged. */
         OPEN,
         /** Committed, and at least one of its chunk files is referred to or noted as garbage. */
         COMMITTED,
-        /** Given up; a later commit of it is refused. */
+        /** The write was aborted, and a later commit of it is refused. */
         ABANDONED
     }
 

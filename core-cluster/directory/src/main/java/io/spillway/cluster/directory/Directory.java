@@ -8,14 +8,14 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 
 /**
- * The directory of a namespace. {@link #propose} carries every mutation; an answer other than
- * {@link Outcome.Unknown} is durable on a majority of the group when it returns.
+ * The directory of a namespace. Every mutation goes through {@link #propose}; an outcome other than
+ * {@link Outcome.Unknown} is durable on a majority of the group.
  *
- * <p>Calls block and are made on virtual threads. Retries live here and nowhere else: a proposal whose fate is unclear
- * is proposed again under its operation id until its patience is over, and is applied at most once.
+ * <p>Calls block and run on virtual threads. Only this layer retries: a proposal with an unknown outcome is repeated
+ * under its operation ID until the timeout, and is applied at most once.
  */
 public interface Directory extends Proposer, ContainerEntries, ContainerRows {
-    /** Longer than an election and a slow disk together; a client's own time-out is rarely below it. */
+    /** The timeout outlasts an election plus a slow disk, and few clients have a shorter one. */
     Duration PATIENCE = Duration.ofSeconds(20);
 
     /** Returns a bucket's capacity as its quota and its account's quota limit it, regardless of disks. */

@@ -19,11 +19,11 @@ import io.spillway.cluster.directory.ContainerCommand.Graces;
 /** Creates, configures, moves and removes a container's file. */
 public sealed interface FileCommand extends ContainerCommand {
     /**
-     * Makes the file.
+     * Creates the container's file.
      *
-     * @param site that writes to it
-     * @param locking whether it keeps all versions, and locks them
-     * @param following whether another site writes to the container, and this one takes its changes over
+     * @param site the site that writes to it
+     * @param locking whether versioning and Object Lock are enabled
+     * @param following whether the container is a site replica
      */
     record CreateFile(ContainerRef container, AccountName account, ContainerName name, ClusterId site,
             boolean locking, boolean following) implements FileCommand {
@@ -33,10 +33,10 @@ public sealed interface FileCommand extends ContainerCommand {
     }
 
     /**
-     * Refuses all further writes, if the container holds no version and no upload; writes that were begun are given up,
-     * backups become garbage notes, and what had expired goes. Closing a closed one succeeds.
+     * Closes a container that has no versions or uploads to further writes. Open writes are aborted, backups become
+     * garbage notes, and expired versions are purged. It is idempotent.
      *
-     * @param graces empty in a log of before there were backups
+     * @param graces empty in log entries that predate backups
      */
     record CloseFile(ContainerRef container, Optional<Graces> graces) implements FileCommand {}
 
@@ -74,12 +74,12 @@ public sealed interface FileCommand extends ContainerCommand {
 
     record SetVersioning(ContainerRef container, Versioning versioning) implements FileCommand {}
 
-    /** Has the container lock objects by these settings from now on. */
+    /** Sets the container's Object Lock configuration. */
     record LockContainer(ContainerRef container, ObjectLock.Settings settings) implements FileCommand {}
 
     /**
-     * Replaces the rules for events. Each webhook that a rule names follows the changes from now on; one that no rule names any
-     * more gets none behind this.
+     * Replaces the notification rules. Each webhook in a rule starts following the change log; a webhook no longer in
+     * any rule gets no later events.
      */
     record SetNotifications(ContainerRef container, List<NotificationRule> rules) implements FileCommand {
         public SetNotifications {
@@ -99,7 +99,7 @@ public sealed interface FileCommand extends ContainerCommand {
         }
     }
 
-    /** Sets what the container may hold; empty for any number. What it holds already stays. */
+    /** Sets the container's quotas; empty means unlimited. Existing objects are unaffected. */
     record LimitContainer(ContainerRef container, Optional<Long> objects,
             Optional<Long> bytes) implements FileCommand {}
 }

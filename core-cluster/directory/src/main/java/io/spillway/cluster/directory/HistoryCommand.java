@@ -27,7 +27,9 @@ public sealed interface HistoryCommand extends ContainerCommand {
     record ConfigureProtection(ContainerRef container, Duration keep,
             Optional<String> target) implements HistoryCommand {}
 
-    /** Answers {@link Outcome.RolledBack}. From level 26 on, the bucket counts what it changes for the job. */
+    /**
+     * Rolls keys back and returns {@link Outcome.RolledBack}. From level 26 on, the bucket counts the job's changes.
+     */
     record RollBack(ContainerRef container, Instant moment, long position, List<Key> keys,
             Optional<String> job) implements HistoryCommand {
         public RollBack {
@@ -38,7 +40,7 @@ public sealed interface HistoryCommand extends ContainerCommand {
         public record Key(ObjectKey key, VersionId marker) {}
     }
 
-    /** Ends a page of the history before a moment. Answers {@link Outcome.Moved}, with 0 at the end. */
+    /** Deletes one page of the history before a time. Returns {@link Outcome.Moved}, with 0 when nothing is left. */
     record PurgeHistory(ContainerRef container, Instant before) implements HistoryCommand {}
 
     /** Takes a closed file into use again. */
@@ -67,7 +69,7 @@ public sealed interface HistoryCommand extends ContainerCommand {
         }
     }
 
-    /** Ends the remembered wave; no change so far counts for another. */
+    /** Closes the recorded wave of overwrites or deletes. Earlier changes do not count towards another wave. */
     record SettleWave(ContainerRef container) implements HistoryCommand {
         @Override
         public FormatLevel minimumLevel() {

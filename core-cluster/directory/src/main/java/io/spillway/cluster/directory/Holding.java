@@ -33,7 +33,7 @@ public record Holding(long id, NodeId node, VolumeId volume, Shape shape, long c
      */
     public record Shape(int needed, int files, Redundancy redundancy, Optional<StoragePolicyName> policy, int cells) {}
 
-    /** The share of each file of one metachunk. */
+    /** Returns one holding for each chunk file of a metachunk. */
     public static List<Holding> of(List<ChunkReplica> files, long length, Optional<StoragePolicyName> policy) {
         Shape shape = new Shape(new Location.Local(files).needed(), files.size(), Redundancy.of(files), policy,
                 policy.isPresent() ? (int) Math.min(ErasureCode.MAX_DATA, length / ErasureCode.CELL) : 0);

@@ -24,15 +24,15 @@ import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 /** A mutation of the namespace's tables (meta0, meta1, accounts, registry), which stand in {@code directory.db}. */
 public sealed interface NamespaceCommand extends Command {
     /**
-     * Takes a name for a container that is being created. Answers {@link Outcome.Created} with its reference.
+     * Reserves the name of a new container. Returns {@link Outcome.Created}.
      *
-     * @param most containers that an account may have that has no limit of its own
-     * @param locking whether the container is to lock objects from the beginning
+     * @param most the default container limit of an account
+     * @param locking whether Object Lock is enabled from the start
      */
     record ReserveName(AccountName account, ContainerName name, Optional<StoragePolicyName> storagePolicy,
             long most, boolean locking) implements NamespaceCommand {}
 
-    /** The file is there: the container becomes active. Also takes a closing one back that was not empty. */
+    /** Activates a container whose file now exists, or a closing container that was not empty. */
     record Activate(ContainerRef container) implements NamespaceCommand {}
 
     record BeginClosing(ContainerRef container) implements NamespaceCommand {}
@@ -53,10 +53,10 @@ public sealed interface NamespaceCommand extends Command {
             Optional<Instant> expires,
             Optional<String> successorOf, Optional<Instant> predecessorEnd) implements NamespaceCommand {}
 
-    /** Stops a key before it expires; an empty end takes that back. */
+    /** Disables a key before it expires. An empty end enables it again. */
     record EndAccessKey(String id, Optional<Instant> end) implements NamespaceCommand {}
 
-    /** Replaces the secrets of keys, by id, with the same sealed anew. A key that has gone meanwhile stays away. */
+    /** Replaces the secrets of keys, by ID, with re-encrypted ones. A key deleted in the meantime is skipped. */
     record SealAccessKeys(Map<String, SealedSecret> secrets) implements NamespaceCommand {
         public SealAccessKeys {
             secrets = Map.copyOf(secrets);
@@ -85,7 +85,7 @@ public sealed interface NamespaceCommand extends Command {
     */
     record ChangeFunctions(AccountName account, Map<String, String> rows,
             boolean createsAccount) implements NamespaceCommand, Level24 {
-        /** What the names of the rows begin with, in the table {@code setting}. */
+        /** The function rows in the table {@code setting} have this name prefix. */
         public static final String PREFIX = "deployment/";
 
         public ChangeFunctions {
@@ -133,19 +133,19 @@ public sealed interface NamespaceCommand extends Command {
      */
     record PutTarget(SealedTarget target) implements NamespaceCommand {}
 
-    /** Forgets a target that nothing points to. */
+    /** Removes a target that nothing references. */
     record RemoveTarget(String name) implements NamespaceCommand {}
 
     /** Adds a webhook, or changes a known one. */
     record PutWebhook(SealedWebhook webhook) implements NamespaceCommand {}
 
-    /** Forgets a webhook, and what it has missed. */
+    /** Removes a webhook and its missed events. */
     record RemoveWebhook(String name) implements NamespaceCommand {}
 
-    /** Keeps the other site, and the roles of both. Refused if the known epoch is higher. */
+    /** Stores the peer site and the roles of both sites. Refused if the stored epoch is higher. */
     record PutSite(SealedSite site) implements NamespaceCommand {}
 
-    /** Forgets the other site. */
+    /** Removes the pairing with the peer site. */
     record RemoveSite() implements NamespaceCommand {}
 
     /** Creates, removes or pairs a namespace other than the default one. */
@@ -167,10 +167,10 @@ public sealed interface NamespaceCommand extends Command {
                 : new PairNamespace(namespace, site);
     }
 
-    /** Lists a container that another site has, under its reference. Answers {@link Outcome.Created}. */
+    /** Lists a container that another site has, under its reference. Returns {@link Outcome.Created}. */
     record AdoptContainer(ContainerEntry container) implements NamespaceCommand {}
 
-    /** Gives a draining container its name back; it is then created like a new one. Answers {@link Outcome.Created}. */
+    /** Gives a draining container its name back; it is then created like a new one. Returns {@link Outcome.Created}. */
     record ReclaimName(ContainerRef container, boolean following) implements NamespaceCommand {
         @Override
         public FormatLevel minimumLevel() {
@@ -178,37 +178,38 @@ public sealed interface NamespaceCommand extends Command {
         }
     }
 
-    /** Keeps what a webhook has missed, and forgets the oldest. */
+    /** Records an event that a webhook missed, and deletes the oldest such records. */
     record NoteMissed(String webhook, MissedEvent event) implements NamespaceCommand {}
 
     /**
-     * Registers a text as the policy's next version, unless it is the text of its newest one. Answers
-     * {@link Outcome.Registered} with the version that has the text.
+     * Registers a text as the policy's next version, unless it is the text of its newest one. Returns {@link Outcome.Registered} with the version that has the text.
      */
     record RegisterPolicy(String policy, String text) implements NamespaceCommand {}
 
     /** Ends a policy; its versions and runs stay. */
     record RemovePolicy(String policy) implements NamespaceCommand {}
 
-    /** Pauses a policy or lets it go on, and says from when on its schedule counts. */
+    /** Pauses or resumes a policy, and sets the start time of its schedule. */
     record TimePolicy(String policy, PolicyRecords.Timing timing) implements NamespaceCommand {}
 
-    /** Lets S3 lifecycles rest, unless they do already. */
+    /** Pauses S3 lifecycle rules, unless they are already paused. */
     record PauseLifecycles(PolicyRecords.LifecyclePause pause) implements NamespaceCommand {}
 
     /** Ends a pause of the same buckets. */
     record ResumeLifecycles(PolicyRecords.LifecyclePause pause) implements NamespaceCommand {}
 
-    /** Keeps a run as it is now, and forgets the oldest of its policy. */
+    /** Saves the state of a policy run, and deletes the policy's oldest runs. */
     record RecordRun(PolicyRunRecord run) implements NamespaceCommand {}
 
-    /** Keeps what an operator has set for all nodes, or how far a job is, under a name; without a value it is forgotten. */
+    /** Stores a cluster-wide setting or a job's checkpoint. An empty value deletes it. */
     record KeepSetting(String name, Optional<String> value) implements NamespaceCommand {}
 
-    /** Draws the next term, which orders the owners of transitions. Answers {@link Outcome.Drawn}. */
+    /** Allocates the next term, which orders the owners of transitions. Returns {@link Outcome.Drawn}. */
     record DrawTerm() implements NamespaceCommand {}
 
-    /** Raises the format level, for good. Only proposed once every member has said that it supports the level. */
+    /**
+     * Raises the format level irreversibly. It is proposed only after every member has reported support for the level.
+     */
     record RaiseLevel(int level) implements NamespaceCommand {}
 
     /** Replaces a setting of the group map if it has the expected value. An empty text stands for an absent setting. */

@@ -37,10 +37,10 @@ public sealed interface ObjectCommand extends ContainerCommand {
     }
 
     /**
-     * Makes a version current, whatever was written or deleted since its write began. What it takes the place of goes, and
-     * its bytes become garbage, unless the container keeps it. Answers {@link Outcome.Written}.
+     * Makes a version current, regardless of writes and deletes since its write began. The replaced version becomes
+     * garbage unless the container retains it. Returns {@link Outcome.Written}.
      *
-     * @param metachunks those not staged before, behind the staged ones
+     * @param metachunks the remaining metachunks, which follow the staged ones
      */
     record CommitObject(ContainerRef container, WriteId write, VersionId version, ObjectHead head,
             List<Metachunk> metachunks, WriteCondition condition, Graces graces) implements ObjectCommand {
@@ -55,13 +55,14 @@ public sealed interface ObjectCommand extends ContainerCommand {
     }
 
     /**
-     * Gives a write up: a later commit of it is refused, and what it staged becomes garbage. Refused if it is
-     * committed, or if it is that of a recall whose intent is open: giving that up is the intent's part. The sweep of orphans proposes this first, and removes files only after {@link Outcome.Done}.
+     * Aborts a write: a later commit is refused, and its staged chunks become garbage. Refused if the write is
+     * committed, or belongs to a recall whose intent is open and must be abandoned instead. The orphan sweep proposes
+     * this first, and deletes files only after {@link Outcome.Done}.
      */
     record AbandonWrite(ContainerRef container, WriteId write) implements ObjectCommand {}
 
     /**
-     * Removes an exact version, or the current one. Answers {@link Outcome.Deleted}, also if there was nothing. In a container
+     * Removes an exact version, or the current one. Returns {@link Outcome.Deleted}, also if there was nothing. In a container
      * with versions, a marker takes the place of the current one instead; the answer is {@link Outcome.Marked}.
      *
      * @param marker the id of such a marker
@@ -81,8 +82,7 @@ public sealed interface ObjectCommand extends ContainerCommand {
     }
 
     /**
-     * Replaces the attributes of the current version, if it is still this one and a write would replace it. Answers
-     * {@link Outcome.Written}, or {@link Refusal.VersionStays}.
+     * Replaces the attributes of the current version, if it is still this one and a write would replace it. Returns {@link Outcome.Written}, or {@link Refusal.VersionStays}.
      *
      * @param tags empty to leave them as they are
      */
@@ -128,7 +128,7 @@ public sealed interface ObjectCommand extends ContainerCommand {
             Bypass bypass) implements ObjectCommand {}
 
     /**
-    * A commit whose version has the times that it had in another system. Answers {@link Outcome.Written}.
+    * A commit whose version has the times that it had in another system. Returns {@link Outcome.Written}.
     *
     * @param lastRead from format level 25; part of the commit, so that no rule ever sees the version as idle
     */
@@ -145,7 +145,7 @@ public sealed interface ObjectCommand extends ContainerCommand {
     }
 
     /**
-     * Commits objects whose writes were never begun, each on its own condition. Answers {@link Outcome.Each}. A quota
+     * Commits objects whose writes were never begun, each on its own condition. Returns {@link Outcome.Each}. A quota
      * refuses the whole command.
      */
     record ImportObjects(ContainerRef container, List<ImportObject> objects) implements ObjectCommand {
@@ -168,8 +168,7 @@ public sealed interface ObjectCommand extends ContainerCommand {
     }
 
     /**
-     * Creates objects whose only copy is in a verified pack, and refuses those whose keys exist. Answers
-     * {@link Outcome.Each}. Several commands may share a pack.
+     * Creates objects whose only copy is in a verified pack, and refuses those whose keys exist. Returns {@link Outcome.Each}. Several commands may share a pack.
      *
      * @param filled the bytes of the pack's entries, up to the last one of this command
      */
@@ -194,7 +193,7 @@ public sealed interface ObjectCommand extends ContainerCommand {
 
     /**
      * Replaces the current null version by its encrypted copy, which keeps its times. Refused if anything about the version has
-     * changed, or versioning is enabled. Answers {@link Outcome.Written}.
+     * changed, or versioning is enabled. Returns {@link Outcome.Written}.
      */
     record EncryptObject(CommitObject commit, VersionId expected) implements ObjectCommand, Level24 {
         @Override
@@ -203,13 +202,13 @@ public sealed interface ObjectCommand extends ContainerCommand {
         }
     }
 
-    /** Makes a delete marker with the time that it had in another system. Answers {@link Outcome.Marked}. */
+    /** Makes a delete marker with the time that it had in another system. Returns {@link Outcome.Marked}. */
     record ImportMarker(ContainerRef container, ObjectKey key, VersionId marker, Instant modified,
             WriteCondition condition, Graces graces) implements ObjectCommand, Level24 {}
 
     record BeginUpload(ContainerRef container, UploadId upload, UploadHead head) implements ObjectCommand {}
 
-    /** Stores a part instead of an earlier one of this number. Answers {@link Outcome.PartStored}. */
+    /** Stores a part instead of an earlier one of this number. Returns {@link Outcome.PartStored}. */
     record CommitPart(ContainerRef container, UploadId upload, WriteId write, int number, long size, String etag,
             List<Checksum> checksums, List<Metachunk> metachunks, Optional<String> nonce) implements ObjectCommand {
         /** A part that is stored as plaintext. */
@@ -230,10 +229,10 @@ public sealed interface ObjectCommand extends ContainerCommand {
     }
 
     /**
-     * Makes an object of the named parts; others go. Answers {@link Outcome.Written}.
+     * Assembles an object from the listed parts and deletes the others. Returns {@link Outcome.Written}.
      *
-     * @param numbers of the parts, ascending
-     * @param etag made of those parts' MD5s by the proposer; it is made again of the stored parts and must be the same
+     * @param numbers the part numbers, ascending
+     * @param etag computed by the proposer from the parts' MD5s; it must match the stored parts
      */
     record CompleteUpload(ContainerRef container, UploadId upload, VersionId version, List<Integer> numbers,
             String etag, List<Checksum> checksums, WriteCondition condition,

@@ -17,11 +17,11 @@ import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.Tags;
 
 /**
- * What the writer knows of a new version when its bytes are all there.
+ * The metadata of a fully uploaded version.
  *
  * @param etag as {@link ObjectStat#etag}
- * @param partSizes of an object that keeps a part layout; empty for any other
- * @param lock of a stored version; of a new one what was asked for, to which the container may add
+ * @param partSizes empty unless the object keeps a part layout
+ * @param lock the stored lock or, for a new version, the requested lock, to which the container may add its default
  */
 public record ObjectHead(ObjectKey key, long size, String etag, ObjectAttributes attributes, Tags tags,
         List<Checksum> checksums, StoragePolicyName storagePolicy, List<Long> partSizes, ObjectLock lock) {
@@ -30,24 +30,22 @@ public record ObjectHead(ObjectKey key, long size, String etag, ObjectAttributes
         partSizes = List.copyOf(partSizes);
     }
 
-    /** One for which nobody asked for a lock. */
     public ObjectHead(ObjectKey key, long size, String etag, ObjectAttributes attributes, Tags tags,
             List<Checksum> checksums, StoragePolicyName storagePolicy, List<Long> partSizes) {
         this(key, size, etag, attributes, tags, checksums, storagePolicy, partSizes, ObjectLock.NONE);
     }
 
-    /** An object without tags. */
     public ObjectHead(ObjectKey key, long size, String etag, ObjectAttributes attributes, List<Checksum> checksums,
             StoragePolicyName storagePolicy, List<Long> partSizes) {
         this(key, size, etag, attributes, Tags.NONE, checksums, storagePolicy, partSizes);
     }
 
-    /** What its metachunks add up to: more than its size if it has authentication tags. */
+    /** Returns the total length of the metachunks, including any authentication tags. */
     public long storedSize() {
         return Envelope.storedSize(attributes, size, partSizes);
     }
 
-    /** The version that was written with it, as clients see it. */
+    /** Returns the client's view of the version that was written with this metadata. */
     public ObjectStat stat(ContainerName container, Outcome.Written written) {
         return stat(container, written.version(), written.publicId(), written.modified(), ObjectStat.STANDARD);
     }

@@ -25,13 +25,13 @@ public record ObjectVersion(ObjectHead head, VersionId version, Optional<Version
         return head.key();
     }
 
-    /** The same one in a container where clients know it as {@link VersionId#NULL}. */
+    /** Returns this version with {@link VersionId#NULL} as its public ID. */
     public ObjectVersion asNull() {
         return new ObjectVersion(head, version, Optional.of(VersionId.NULL), modified, storageClass, digest, metachunks,
                 lastRead);
     }
 
-    /** As clients see it. */
+    /** Returns the client's view of this version. */
     public ObjectStat stat(ContainerName container) {
         return head.stat(container, version, publicId, modified, storageClass);
     }

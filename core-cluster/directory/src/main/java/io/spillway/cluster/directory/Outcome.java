@@ -14,12 +14,12 @@ import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Transitions.Advance;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 
-/** What came of a proposal. */
+/** The result of a proposal. */
 public sealed interface Outcome {
     /** The command was applied and is durable. */
     sealed interface Applied extends Outcome {}
 
-    /** There is nothing more to tell. */
+    /** The command succeeded and has no result value. */
     record Done() implements Applied {}
 
     /**
@@ -41,7 +41,7 @@ public sealed interface Outcome {
     record PartStored(Instant modified) implements Applied {}
 
     /**
-     * What was removed for good; empty if there was nothing.
+     * The version that was permanently deleted, if any.
      *
      * @param marker whether it was a delete marker
      */
@@ -52,7 +52,7 @@ public sealed interface Outcome {
 
     record Created(ContainerEntry container) implements Applied {}
 
-    /** The intents for which a command did what it says, and when; it passed the others over. */
+    /** The intents that a command was applied to, and when. It skipped the others. */
     record Taken(List<IntentId> intents, Instant at) implements Applied {
         public Taken {
             intents = List.copyOf(intents);
@@ -62,10 +62,10 @@ public sealed interface Outcome {
     /** How many versions a command has moved. */
     record Moved(long versions) implements Applied {}
 
-    /** How many versions have expired, and how many the brake holds. */
+    /** The numbers of versions that expired, and that the expiry brake is holding back. */
     record Expired(long expired, long waiting) implements Applied {}
 
-    /** Expired versions that are back. */
+    /** The expired versions that were restored. */
     record BroughtBack(List<VersionId> versions) implements Applied {
         public BroughtBack {
             versions = List.copyOf(versions);
@@ -81,7 +81,7 @@ public sealed interface Outcome {
     /** A file that was to be created exists, and is closed. */
     record Closed() implements Applied {}
 
-    /** Notes whose bytes nobody else needs. */
+    /** The garbage notes that hold the last reference to their remote objects. */
     record LastShares(List<Long> notes) implements Applied {
         public LastShares {
             notes = List.copyOf(notes);
@@ -90,7 +90,7 @@ public sealed interface Outcome {
 
     record Advanced(Advance advance) implements Applied {}
 
-    /** Where a container stands that takes its changes from another site. */
+    /** The replication position of a site replica. */
     record Stands(Section.Standing standing) implements Applied {}
 
     /**
@@ -100,7 +100,7 @@ public sealed interface Outcome {
      */
     record Registered(long number, Instant registered) implements Applied {}
 
-    /** A number that was not drawn before. */
+    /** A newly allocated, unique number. */
     record Drawn(long number) implements Applied {}
 
     /** The command was not applied and never will be; nothing has changed. */
@@ -109,7 +109,7 @@ public sealed interface Outcome {
     /** No answer came. The command may have been applied, or may yet be. */
     record Unknown(String reason) implements Outcome {}
 
-    /** What was applied; anything else is thrown as what it means to a caller who named nothing wrong. */
+    /** Returns the applied result, or throws a refusal or unknown outcome as a server-side error. */
     default Applied applied() throws ObjectStoreException {
         return switch (this) {
             case Applied applied -> applied;
@@ -123,12 +123,12 @@ public sealed interface Outcome {
     }
 
     /**
-     * What was applied to a key, an account, a target or a policy.
+     * Returns the applied result of a change to a key, account, target or policy.
      *
      * @param thing its kind and name
-     * @param done what was to be done to it: {@code changed}
-     * @throws IllegalArgumentException if this cannot be done as long as the thing is as it is
-     * @throws ChangeFailedException if it can be tried again
+     * @param done the action as a past participle, such as {@code changed}
+     * @throws IllegalArgumentException if its current state forbids the change
+     * @throws ChangeFailedException if the change can be retried
      */
     default Applied appliedTo(String thing, String done) {
         return switch (this) {
@@ -142,7 +142,7 @@ public sealed interface Outcome {
                 };
             }
             case Unknown(String reason) -> throw new ChangeFailedException("it is not known whether " + thing + " was "
-                    + done + "; look at it, and try again if it was not (" + reason + ")");
+                    + done + "; check its state, and try again if it was not (" + reason + ")");
         };
     }
 }

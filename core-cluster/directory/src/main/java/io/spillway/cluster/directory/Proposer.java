@@ -14,16 +14,15 @@ public interface Proposer {
     }
 
     /**
-     * Proposes a command. Proposing again under the same id, within a day of the log's time, answers what the first
-     * one did.
+     * Proposes a command. A retry under the same ID, within a day of log time, returns the first outcome.
      *
-     * @param origin who asked for it, for those who follow the changes
-     * @return {@link Refusal.Busy} speaks of this call alone, not of an earlier one with this id. Never a guess: after {@code patience} without an answer it is {@link Outcome.Unknown}, and the command may
-     *         still be applied later
+     * @param origin the requester, as recorded in the change log
+     * @return {@link Outcome.Unknown} after {@code timeout}, in which case the command may still be applied.
+     *     {@link Refusal.Busy} describes only this call, not an earlier one with this ID
      */
     Outcome propose(OperationId operation, Origin origin, Command command, Duration patience);
 
-    /** The same for the appliance itself. */
+    /** Proposes a command on behalf of the appliance itself. */
     default Outcome propose(OperationId operation, Command command, Duration patience) {
         return propose(operation, Origin.APPLIANCE, command, patience);
     }
@@ -35,8 +34,8 @@ public interface Proposer {
     FormatLevels levels();
 
     /**
-     * How often keys, targets, policies and the like have changed, by other nodes too. Whoever keeps them in memory reads them again when
-     * this has changed; on a node that is alone it never does.
+     * Returns a counter of changes to keys, targets, policies and other registry rows on any node. Caches reload when
+     * it changes. It is constant on a single node.
      */
     long registryChanges();
 }

@@ -4,24 +4,24 @@ import io.spillway.cluster.api.name.AccountName;
 
 /** Why a command was not applied. */
 public sealed interface Refusal {
-    /** In words, for those that reach a person; most are turned into errors that say more of the object in question. */
+    /** Returns a message for users. Callers turn most refusals into more specific errors. */
     default String reason() {
         return switch (this) {
             case AccessKeyTaken _ -> "another access key has this id";
             case Following _ -> "another site is the primary";
             case KeepsCopy _ -> "another site relies on this copy";
-            case NoSuchAccessKey _ -> "it is no longer there";
+            case NoSuchAccessKey _ -> "it no longer exists";
             case NoSuchAccount _ -> "there is no account of this name";
             case AccountNotEmpty(long containers) when containers == 0 ->
-                "what it held until now is still being counted; try again in a few seconds";
+                "its usage is still being updated; try again in a few seconds";
             case AccountNotEmpty(long containers) -> containers == 1
                     ? "it has 1 bucket; empty and delete it first"
                     : "it has " + containers + " buckets; empty and delete them first";
             case TargetTaken(String kind, String fingerprint) -> "the name belongs to a target of kind " + kind
                     + " with the fingerprint " + fingerprint + "; another location needs another name";
             case OwnerSuperseded(long epoch) -> "it was claimed with the higher epoch " + epoch;
-            case TooLarge(int bytes, int limit) -> "it takes " + bytes + " bytes of the log; at most " + limit
-                    + " are possible";
+            case TooLarge(int bytes, int limit) -> "it needs " + bytes + " bytes in the metadata log; at most " + limit
+                    + " are allowed";
             case Busy(String reason) -> reason + "; try again";
             case NoRoom(String reason) -> reason;
             case NamespaceConflict(String reason) -> reason;
@@ -70,7 +70,7 @@ public sealed interface Refusal {
     /** A version was to be retained until a date that is past. */
     record RetentionOver() implements Refusal {}
 
-    /** Locks need all versions. */
+    /** The versioning state conflicts with Object Lock, which needs versioning enabled. */
     record WrongVersioning(String reason) implements Refusal {}
 
     record NoSuchUpload() implements Refusal {}
@@ -84,7 +84,7 @@ public sealed interface Refusal {
     /** The write is committed and cannot be abandoned; its chunk files stay. */
     record WriteCommitted() implements Refusal {}
 
-    /** Staging into, or abandoning part of, something that is not as the proposer believes. */
+    /** The stored state of the write differs from what the command expects. */
     record WriteMismatch(String reason) implements Refusal {}
 
     /** A part named at completion is not there, or the parts are no longer those that the proposer looked at. */
@@ -99,7 +99,9 @@ public sealed interface Refusal {
     /** A namespace is missing, in use, or in the way of another. */
     record NamespaceConflict(String reason) implements Refusal {}
 
-    /** The account has so many containers, or 0 if what they held is still being counted. */
+    /**
+     * The account still has containers. The count is 0 if only the usage of deleted containers remains to be updated.
+     */
     record AccountNotEmpty(long containers) implements Refusal {}
 
     record TooManyContainers(long most) implements Refusal {}
@@ -116,18 +118,18 @@ public sealed interface Refusal {
     /** The command does not fit a log entry. A long write stages its metachunks in pieces. */
     record TooLarge(int bytes, int limit) implements Refusal {}
 
-    /** The directory's disk is nearly full. Deletes go on for longer than what needs more room. */
+    /** The metadata disk is nearly full. Deletes are accepted for longer than commands that need space. */
     record NoRoom(String reason) implements Refusal {}
 
     /** The command needs this format level, and the directory's is lower. No proposal was made. */
     record LevelTooLow(int level) implements Refusal {}
 
-    /** The log took no proposal all the while; none was made. */
+    /** The log accepted no proposal before the timeout, so nothing was proposed. */
     record Busy(String reason) implements Refusal {}
 
     /** The container's file is missing or damaged; only this container is affected. */
     record Damaged(String reason) implements Refusal {}
 
-    /** Spillway failed to apply the command, which is a defect of it. The command changed nothing. */
+    /** An internal error prevented the command from being applied. Nothing changed. */
     record Defect(String reason) implements Refusal {}
 }

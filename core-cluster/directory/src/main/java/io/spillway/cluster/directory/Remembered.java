@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 
 /**
- * Keys, targets and the like, which the directory stores and a node holds open in memory. Whoever changes them on this node changes
- * both. When another node has, they are read again.
+ * A node's cache of registry entries, such as keys and targets. Local writers update both the directory and the cache.
+ * A change by another node triggers a reload.
  */
 public final class Remembered<V> {
     private static final long NEVER = -1;
@@ -23,7 +23,7 @@ public final class Remembered<V> {
         read();
     }
 
-    /** All of them as they are now, by name. */
+    /** Returns the current entries by name. */
     public ConcurrentNavigableMap<String, V> now() {
         if (directory.registryChanges() != seen) {
             read();

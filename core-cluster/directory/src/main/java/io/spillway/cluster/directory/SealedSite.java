@@ -7,14 +7,14 @@ import java.util.Optional;
 import io.spillway.cluster.api.name.ClusterId;
 
 /**
- * The other site, and which of the two clients write to, as it stands in the log and in {@code directory.db}.
+ * The site pairing as stored in the log and in {@code directory.db}.
  *
- * @param endpoint where it is called; empty if it calls here
- * @param secret that both share, sealed
- * @param epoch grows whenever the sites change their roles; the higher one is right
- * @param buckets patterns of the names of those that it gets
- * @param complete up to which time nothing was missing here, when that was last noted
- * @param strict patterns of the names of buckets in which no change may pass an earlier one
+ * @param endpoint the peer's address; empty if the peer connects to this site
+ * @param secret the sealed shared secret
+ * @param epoch increases with each role change; the higher epoch wins
+ * @param buckets name patterns of the replicated buckets
+ * @param complete the last recorded time up to which this site had every change
+ * @param strict name patterns of the buckets whose changes must be applied in order
  */
 public record SealedSite(String name, ClusterId id, Optional<String> endpoint, SealedSecret secret, Role role,
         long epoch, List<String> buckets, Instant complete, List<String> strict) {
@@ -23,17 +23,16 @@ public record SealedSite(String name, ClusterId id, Optional<String> endpoint, S
         strict = List.copyOf(strict);
     }
 
-    /** What this site does in the pair. */
     public enum Role {
-        /** Clients write here. */
+        /** This site is the primary. */
         WRITES,
-        /** The other site has been asked to take the writes; here, nobody writes until it has answered. */
+        /** A switchover is in progress. This site refuses writes until the peer responds. */
         HANDS_OVER,
-        /** Clients write at the other site, and read here too. */
+        /** This site is the read-only standby. */
         FOLLOWS,
         /**
-         * This site was restored from a backup, and the other one may have more than it. Nobody writes here, and nothing is said to the
-         * other site, until a person parts them.
+         * This site was restored from a backup and may be behind its peer. Writes and replication stop until an
+         * operator unpairs the sites.
          */
         RESTORED
     }

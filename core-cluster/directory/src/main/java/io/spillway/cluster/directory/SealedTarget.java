@@ -2,7 +2,7 @@ package io.spillway.cluster.directory;
 
 import java.util.Map;
 
-/** A target as it stands in the log and in {@code directory.db}: like the one of the registry, its credentials sealed. */
+/** A target as stored in the log and in {@code directory.db}, with sealed credentials. */
 public record SealedTarget(String name, String kind, String fingerprint, long ownerEpoch, Map<String, String> settings,
         Map<String, SealedSecret> credentials) {
     public SealedTarget {

@@ -4,6 +4,6 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.name.AccountName;
 
-/** A webhook as it stands in the log and in {@code directory.db}: like the one of the registry, its address and token sealed. */
+/** A webhook as stored in the log and in {@code directory.db}, with a sealed URL and token. */
 public record SealedWebhook(String name, Optional<AccountName> account, SealedSecret url, boolean inside,
         Optional<SealedSecret> token) {}

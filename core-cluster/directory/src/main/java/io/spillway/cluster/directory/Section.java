@@ -27,36 +27,38 @@ import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 
 /**
- * What one site tells another about a container: everything that has happened behind one position and up to another. It says
- * what the slots hold now, not what was done to them, so that ten overwrites travel once.
+ * A batch of site replication: a container's changes between two change log positions. It carries the current state of
+ * each version slot, so ten overwrites are sent once.
  *
- * <p>A section counts only for a container that stands exactly at {@code from}. So one that comes twice, late, or out of order
- * changes nothing.
+ * <p>A section applies only to a container exactly at {@code from}, so a duplicate or reordered section has no effect.
  *
- * @param epochs of the container's positions, at the site that sends
- * @param complete up to which time nothing is missing once this is taken in
- * @param stretch a part of the container that is listed in full, if any
- * @param settings of the container itself, if they may have changed
- * @param renamed versions that have left the slots of the items for other keys; absent if there are none
- * @param omitsAfter present if changes to keys after this mark are left to later stretches. The section then counts only for a
- *        container whose initial sync stands exactly there, since any other would never get those changes.
- * @param history of the changes, if the bucket has one; a site below format level 26 ignores it
+ * @param epochs the container's epochs at the sender
+ * @param complete the time up to which the receiver has every change after applying this section
+ * @param stretch a key range that is listed in full, if any
+ * @param settings the container's settings, if they may have changed
+ * @param renamed versions that moved from the items' slots to other keys; absent if none did
+ * @param omitsAfter present if changes to keys after this mark are left to later ranges. The receiver's initial sync
+ *     must be exactly there, or it would never get those changes.
+ * @param history the history of the changes, if the bucket has one; ignored below format level 26
  */
 public record Section(List<Epoch> epochs, long from, long to, Instant complete, Optional<Stretch> stretch,
         Optional<Settings> settings, List<Item> items, Optional<List<Renamed>> renamed, Optional<Mark> omitsAfter,
         Optional<SectionHistory> history) {
-    /** What is set aside for a person to decide over is no rule's; it goes after a hundred years. */
+    /** Divergent versions wait for an operator's decision, so they are retained for a hundred years. */
     public static final Duration LEFT_BEHIND = Duration.ofDays(36_500);
-    /** Follows a container from where this site was chosen, so that what clients did since is known when a person decides. */
+    /**
+     * The follower that retains the change log from a failover on, so that an operator can see what clients have done
+     * since.
+     */
     public static final String SINCE_CHOSEN = "since-chosen";
     /**
-     * Stands in the place of a rule for what was left behind before clients wrote here again. No log tells what they have done to it
-     * since, at two sites.
+     * The pseudo rule name of versions that diverged before this site became primary again. No log records what clients
+     * have done to them since.
      */
     public static final String LEFT_EARLIER = "left behind earlier";
-    /** Why a small object is late whose bytes are in the directory. */
+    /** The reason reported when an inline object cannot be replicated. */
     public static final String DAMAGED = "its bytes are damaged at the other site";
-    /** The other site, as a follower of containers, and in the place of a policy for what it had removed. */
+    /** The peer site's follower name, which is also the pseudo policy name of versions that it deleted. */
     public static final String SITE = "site";
 
     public Section {
@@ -111,10 +113,13 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
                 .filter(head -> Envelope.isIn(head.attributes()));
     }
 
-    /** Which site has given the positions from {@code first} on. Where two lists differ, two sites have both written. */
+    /**
+     * Names the site that wrote the change log from position {@code first} on. Differing lists of epochs mean that the
+     * sites have diverged.
+     */
     public record Epoch(long number, ClusterId site, long first) {}
 
-    /** The last position that two lists give to the same change; without end if neither knows of another. */
+    /** Returns the last position on which two epoch lists agree, which is unbounded if they are equal. */
     public static long common(List<Epoch> one, List<Epoch> other) {
         int same = 0;
         while (same < one.size() && same < other.size() && one.get(same).equals(other.get(same))) {
@@ -125,15 +130,17 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
     }
 
     /**
-     * Slots by key, and of each key the latest first. Those in here that no item names are gone.
+     * A range of version slots, ordered by key and then newest first. Slots in the range without an item have been
+     * deleted.
      *
-     * @param after the last slot before it; empty from the beginning, and then the changes between the positions may be missing
-     * @param last the last slot in it; empty if it reaches to the end
+     * @param after the exclusive start; empty for the beginning, in which case changes between the positions may be
+     *     missing
+     * @param last the inclusive end; empty for the end of the container
      */
     public record Stretch(Optional<Mark> after, Optional<Mark> last) {}
 
     /**
-     * What belongs to the container itself. Webhooks are told of events only where clients write.
+     * The container's replicated settings. Only the primary notifies webhooks.
      *
      * @param documents by kind; absent if there are none
      */
@@ -196,27 +203,27 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
             }
         }
 
-        /** The slot keeps what it has until the bytes of its new version come. */
+        /** A slot whose new version's data has not arrived. It keeps its old content until then. */
         record Late(ObjectKey key, VersionId slot, String reason) implements Item {}
     }
 
     /**
-     * Where the bytes of a version are that are in a target only.
+     * The location of a version that is stored only in a target.
      *
-     * @param storageClass that clients see
-     * @param evidence what proved the object when it came to stand there
-     * @param first metachunk, with its place in the object; others are told before
-     * @param move that brought it there, as it was planned: it tells why
+     * @param storageClass the class that clients see
+     * @param evidence how the upload was verified
+     * @param first the first metachunk and its position in the object; the others are sent beforehand
+     * @param move the intent that moved the version, which records why
      */
     public record Pointer(RemoteObject object, String storageClass, Evidence evidence, Metachunk first,
             Optional<Intent> move) {}
 
     /**
-     * How far a site has come with a container that it takes from another one.
+     * The replication progress of a site replica.
      *
-     * @param whole whether everything was listed to it once
-     * @param seeded the last slot that was, if something was and not everything
-     * @param late slots that wait for their bytes
+     * @param whole whether the initial sync has finished
+     * @param seeded the last slot of an unfinished initial sync
+     * @param late the number of slots that await their data
      * @param complete as in {@link Section}
      */
     public record Standing(List<Epoch> epochs, long position, boolean whole, Optional<Mark> seeded, long late,
@@ -227,15 +234,15 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
     }
 
     /**
-     * What is asked for.
+     * A request for the next section.
      *
-     * @param follower by whose place in the change log the site may be told anything
-     * @param there how far the site is
-     * @param again slots that it waits for
-     * @param unsendable versions whose bytes cannot be sent now, and why
-     * @param readable fingerprints of the targets that the site reads too, by name
-     * @param most bytes of the section; an item more may be in it
-     * @param data bytes of objects that may have to go before the section; a few objects always may
+     * @param follower the peer's cursor in the change log
+     * @param there the peer's progress
+     * @param again the slots whose data the peer awaits
+     * @param unsendable versions whose data cannot be sent now, with reasons
+     * @param readable fingerprints of the targets that the peer can read, by name
+     * @param most the section's maximum size in bytes, which one item may exceed
+     * @param data the maximum object bytes to send before the section; a few objects are always allowed
      * @param mayOmit present if the section may have {@link Section#omitsAfter}
      */
     public record Ask(String follower, Standing there, List<LateSlot> again, Map<VersionId, String> unsendable,
@@ -248,13 +255,13 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
     }
 
     /**
-     * What the slots of a stretch hold, at a position.
+     * A summary of a key range at one position, for comparing two sites.
      *
-     * @param remote versions whose bytes are in a target only
-     * @param digest equal at two sites if everything that clients see is
-     * @param settings with the first stretch; earlier releases send none
-     * @param exemptions a hash of them; absent from earlier releases
-     * @param reads a hash of the times of last reads, which each site also notes itself
+     * @param remote the number of versions stored only in a target
+     * @param digest equal at two sites if everything that clients see is equal
+     * @param settings sent with the first range, except by earlier releases
+     * @param exemptions a hash of the exemptions; absent from earlier releases
+     * @param reads a hash of the last read times, which each site also records itself
      */
     public record Check(long position, Stretch stretch, long slots, long bytes, long remote, String digest,
             Optional<Settings> settings, Optional<Long> exemptions, Optional<Long> reads) {}

@@ -5,26 +5,26 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.registry.KeptTexts;
 
-/** The texts that all nodes share, and the root's leadership, which fences changes to them. */
+/** The state rows that all nodes share, and the root group's leadership, which fences changes to them. */
 public interface SharedState extends Proposer {
-    /** What operators and jobs keep for all nodes. */
+    /** Returns the store of cluster-wide settings and job checkpoints. */
     KeptTexts texts();
 
     List<String> settingNames(String prefix);
 
-    /** Whether this node leads the root group; if it is alone, always. */
+    /** Returns whether this node is the root group's leader. A single node always is. */
     boolean leads();
 
-    /** It changes whenever another node begins to lead. */
+    /** Returns the term, which changes with every new leader. */
     long term();
 
-    /** The name of the member that leads, as far as this node knows. */
+    /** Returns the name of the leader, as far as this node knows. */
     Optional<String> leader();
 
     /**
-     * Proposes what only the node that leads may decide. It is refused if another one has led since a term.
+     * Proposes a command that only the leader may issue. It is refused if the leader has changed.
      *
-     * @param term when what the decision rests on was read
+     * @param term the term in which the decision's inputs were read
      */
     Outcome proposeHere(long term, Command command);
 }

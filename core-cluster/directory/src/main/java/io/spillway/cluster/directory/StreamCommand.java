@@ -11,38 +11,39 @@ import io.spillway.cluster.directory.ContainerCommand.Graces;
 
 /** Keeps the cursors of the change log, and applies what another site has written. */
 public sealed interface StreamCommand extends ContainerCommand {
-    /** Keeps changes from now on for a follower; one that follows already goes on where it is. */
+    /** Starts retaining changes for a follower. An existing follower keeps its position. */
     record Follow(ContainerRef container, String follower) implements StreamCommand {}
 
     record StopFollowing(ContainerRef container, String follower) implements StreamCommand {}
 
     /**
-     * A follower keeps what it has of this container, as it is. It follows again only after {@link EndCopy}, since it would delete
-     * then what was deleted here.
+     * Freezes a follower's replica of this container. It can follow again only after {@link EndCopy}, because following
+     * would replicate deletes.
      */
     record KeepCopy(ContainerRef container, String follower) implements StreamCommand {}
 
     record EndCopy(ContainerRef container, String follower) implements StreamCommand {}
 
-    /** Keeps no more changes for a follower, if it has acknowledged no later one than this. */
+    /** Drops a follower, unless it has acknowledged a change after this position. */
     record DropFollower(ContainerRef container, String follower, long position) implements StreamCommand {}
 
     record AcknowledgeChanges(ContainerRef container, String follower, long position) implements StreamCommand {}
 
     /**
-     * The same from another site, which may point to remote objects of this one. They stay until it has carried out what drops them.
+     * Acknowledges changes for the peer site, which may reference this site's remote objects. Those stay until the peer
+     * has applied the change that drops them.
      *
-     * @param points whether it does
-     * @param all whether nothing is missing there up to this change
+     * @param points whether the peer references them
+     * @param all whether the peer has everything up to this change
      */
     record CarryOut(ContainerRef container, String follower, long position, boolean points, boolean all,
             Graces graces) implements StreamCommand {}
 
     /**
-     * Takes over what another site says of the container. Answers {@link Outcome.Stands}, also if the section does not fit, and
-     * nothing has changed.
+     * Applies a section from the primary. Returns {@link Outcome.Stands}, even if the section's position does not match
+     * and nothing changed.
      *
-     * @param arrived versions whose bytes have come before
+     * @param arrived the versions whose data was received beforehand
      */
     record TakeSection(ContainerRef container, Section section, List<Arrived> arrived,
             Graces graces) implements StreamCommand {
@@ -57,10 +58,10 @@ public sealed interface StreamCommand extends ContainerCommand {
     }
 
     /**
-     * A version whose bytes are here.
+     * A replicated version whose data has been received.
      *
-     * @param write that its metachunks were written in
-     * @param unstaged those that were not staged; all or none
+     * @param write the write that stored its metachunks
+     * @param unstaged the metachunks that were not staged; all or none
      */
     record Arrived(VersionId version, WriteId write, List<Metachunk> unstaged) {
         public Arrived {
@@ -69,9 +70,9 @@ public sealed interface StreamCommand extends ContainerCommand {
     }
 
     /**
-     * Gives a slot what it waits for, since the site that had it is back. Nothing changes if it waits no more.
+     * Fills a slot that still awaits its data, after the site that has the data returns.
      *
-     * @param arrived its bytes, if they are not in the item
+     * @param arrived the data, unless it is in the item
      */
     record TakeLate(ContainerRef container, Section.Item.Version version, List<Arrived> arrived,
             Graces graces) implements StreamCommand {
@@ -80,22 +81,19 @@ public sealed interface StreamCommand extends ContainerCommand {
         }
     }
 
-    /** Leaves writing to another site from now on. Answers {@link Outcome.Stands}. */
+    /** Demotes the container to a site replica. Returns {@link Outcome.Stands}. */
     record StopWriting(ContainerRef container, Graces graces) implements StreamCommand {}
 
     /**
-     * Lets clients write here, and no longer at another site. Answers {@link Outcome.Stands}.
+     * Promotes the container to primary. Returns {@link Outcome.Stands}.
      *
-     * @param epoch of the positions from now on, or a higher one if the container has met it
-     * @param follower for whom changes are kept from the beginning
+     * @param epoch the new epoch, which is raised if the container has already seen it
+     * @param follower a follower for which all new changes are retained
      */
     record StartWriting(ContainerRef container, long epoch, ClusterId site,
             Optional<String> follower) implements StreamCommand {}
 
-    /**
-     * Forgets what was written here behind a position, because another site has taken the writes over from there. Answers
-     * {@link Outcome.Stands}.
-     */
+    /** Rewinds the container to the position at which the peer site became primary. Returns {@link Outcome.Stands}. */
     record GoBack(ContainerRef container, long position) implements StreamCommand {}
 
     /** Repeats at the primary what a former primary had not replicated. It weakens no version's lock. */
@@ -107,10 +105,10 @@ public sealed interface StreamCommand extends ContainerCommand {
             DivergentChange.Scope scope) implements StreamCommand, Level24 {}
 
     /**
-     * Removes for good, of what was set aside because another site was chosen, the versions that a person no longer wants. Locked
-     * ones stay. Answers {@link Outcome.Expired}.
+     * Permanently deletes divergent versions that an operator has discarded, except locked ones. Returns
+     * {@link Outcome.Expired}.
      *
-     * @param taken whether the site that clients write to has them now, locks and all
+     * @param taken whether the primary now has these versions with their locks
      */
     record DropLeftBehind(ContainerRef container, List<VersionId> versions, boolean taken,
             Graces graces) implements StreamCommand {

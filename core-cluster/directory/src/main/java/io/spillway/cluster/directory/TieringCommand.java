@@ -27,7 +27,9 @@ import io.spillway.cluster.directory.ContainerCommand.Graces;
 
 /** What policies do to versions: reviews, expiry, and moves to and from targets. */
 public sealed interface TieringCommand extends ContainerCommand {
-    /** Notes reads; one of a version that is gone, or was noted less than a day before, changes nothing. */
+    /**
+     * Records last read times. It skips deleted versions, and versions whose recorded read is less than a day older.
+     */
     record NoteReads(ContainerRef container, List<ReadNote> reads) implements TieringCommand {
         public NoteReads {
             reads = List.copyOf(reads);
@@ -60,7 +62,7 @@ public sealed interface TieringCommand extends ContainerCommand {
     /** @param starts requests that began at the first byte; 0 if there were only other ranges */
     record ReadCount(ObjectKey key, VersionId version, Instant at, int starts) {}
 
-    /** Does what {@link Expiry#retain} says. Answers {@link Outcome.Moved}. */
+    /** Does what {@link Expiry#retain} says. Returns {@link Outcome.Moved}. */
     record RetainVersions(ContainerRef container, List<Expiry.Retaining> versions) implements TieringCommand {
         public RetainVersions {
             versions = List.copyOf(versions);
@@ -72,7 +74,7 @@ public sealed interface TieringCommand extends ContainerCommand {
         }
     }
 
-    /** Notes until when rules leave versions here; those that are gone change nothing. */
+    /** Exempts versions from rules until the given time. Deleted versions are skipped. */
     record Stay(ContainerRef container, List<Generation> versions, Instant until) implements TieringCommand {
         public Stay {
             versions = List.copyOf(versions);
@@ -80,7 +82,7 @@ public sealed interface TieringCommand extends ContainerCommand {
     }
 
     /**
-     * Gives versions another storage policy. Those that are gone, or not as they were judged, change nothing. Answers
+     * Changes the storage policy of versions, except those deleted or changed since their evaluation. Returns
      * {@link Outcome.Moved}.
      */
     record ChangeStoragePolicy(ContainerRef container, StoragePolicyName storagePolicy,
@@ -90,14 +92,18 @@ public sealed interface TieringCommand extends ContainerCommand {
         }
     }
 
-    /** @param touched as in {@link Expiry.Due} */
+    /**
+     * A version as a rule evaluated it.
+     *
+     * @param touched as in {@link Expiry.Due}
+     */
     record Judged(ObjectKey key, VersionId version, Optional<Instant> touched) {}
 
-    /** Keeps how far a policy has looked, instead of what was kept before. */
+    /** Replaces the checkpoint of a policy's evaluation of the container. */
     record NoteReview(ContainerRef container, Review review) implements TieringCommand {}
 
     /**
-     * Expires versions, as far as the brake allows. Answers {@link Outcome.Expired}.
+     * Expires versions, as far as the brake allows. Returns {@link Outcome.Expired}.
      *
      * @param kept how long they can be brought back
      */
@@ -111,27 +117,27 @@ public sealed interface TieringCommand extends ContainerCommand {
     /** @param marker the id of the delete marker, if the bucket has versions */
     record Expiring(Expiry.Due due, VersionId marker) {}
 
-    /** Brings expired versions back, where nothing newer stands. Answers {@link Outcome.BroughtBack}. */
+    /** Restores expired versions, unless newer ones have replaced them. Returns {@link Outcome.BroughtBack}. */
     record BringBack(ContainerRef container, List<VersionId> versions, Instant stays) implements TieringCommand {
         public BringBack {
             versions = List.copyOf(versions);
         }
     }
 
-    /** Removes what expired together for good; its garbage note goes too. */
+    /** Permanently deletes a batch of expired versions and its garbage note. */
     record RemoveExpired(ContainerRef container, long note, Graces graces) implements TieringCommand {}
 
-    /** Removes versions for good that rules have expired, before their time. The brake goes on counting them. */
+    /** Permanently deletes expired versions before their recovery period ends. The expiry brake still counts them. */
     record DropExpired(ContainerRef container, List<VersionId> versions, Graces graces) implements TieringCommand {
         public DropExpired {
             versions = List.copyOf(versions);
         }
     }
 
-    /** Lets expire, for so long, what the brake holds. */
+    /** Releases the expiry brake for the given time. */
     record AllowExpiry(ContainerRef container, Duration time) implements TieringCommand {}
 
-    /** Plans the same movement for some versions. Answers {@link Outcome.Taken}. */
+    /** Plans the same movement for some versions. Returns {@link Outcome.Taken}. */
     record PlanIntents(ContainerRef container, Cause cause, Movement movement,
             List<Plan> plans) implements TieringCommand {
         public PlanIntents {
@@ -141,18 +147,21 @@ public sealed interface TieringCommand extends ContainerCommand {
 
     record Plan(IntentId intent, Generation generation) {}
 
-    /** Notes what may come to stand in a target as garbage. Answers the note's id as {@link Outcome.Drawn}. */
+    /**
+     * Records a pack as garbage before its upload, in case it is never committed. Returns the note's ID as
+     * {@link Outcome.Drawn}.
+     */
     record ExpectPack(ContainerRef container, String target, String fingerprint, Attempt attempt,
             Instant due) implements TieringCommand {}
 
     /**
-     * Points planned versions of one metachunk at a pack too. Answers {@link Outcome.Taken}, with none if the pack's note is
-     * due or gone.
+     * Adds a pack as a location of planned single-metachunk versions. Returns {@link Outcome.Taken}, which is empty if
+     * the pack's garbage note is due or gone.
      *
-     * @param expected the note
-     * @param entries that the pack has; where not all are taken, its dead bytes go at {@code deadUntil}
-     * @param filled bytes of its entries, without those that a later command commits; what is not taken of them is dead
-     * @param places of each version's bytes in the pack
+     * @param expected the garbage note's ID
+     * @param entries the number of entries in the pack; uncommitted ones are reclaimed at {@code deadUntil}
+     * @param filled the bytes of the entries, except those that a later command commits; the uncommitted share is dead
+     * @param places each version's position in the pack
      */
     record CommitPack(ContainerRef container, long expected, RemoteObject remote, Evidence evidence, Instant releaseDue,
             int entries, long filled, Instant deadUntil, List<IntentId> intents,
@@ -164,12 +173,12 @@ public sealed interface TieringCommand extends ContainerCommand {
     }
 
     /**
-     * Points versions of one pack at another one. Answers {@link Outcome.Moved}.
+     * Moves versions to a new pack. Returns {@link Outcome.Moved}.
      *
-     * @param expected as in {@link CommitPack}, and so is {@code deadUntil}
-     * @param former the key of the pack that they are in
-     * @param others the keys of further packs that they are in; from format level 25 on
-     * @param storageClass of the other one
+     * @param expected as in {@link CommitPack}, as is {@code deadUntil}
+     * @param former the key of the source pack
+     * @param others the keys of further source packs; from format level 25 on
+     * @param storageClass the class of the new pack
      */
     record Repack(ContainerRef container, long expected, String former, Optional<List<String>> others,
             String storageClass, RemoteObject remote,
@@ -181,14 +190,14 @@ public sealed interface TieringCommand extends ContainerCommand {
     }
 
     /**
-     * Says that one of the two copies of a remote object is in another target now. Answers {@link Outcome.Moved}, with 0 if the
-     * object is another one by now, or the copy's note is due or gone.
+     * Records that one of a remote object's two mirrors has moved to another target. Returns {@link Outcome.Moved},
+     * with 0 if the object has changed or the new mirror's garbage note is due or gone.
      *
-     * @param pack the id of the remote object
-     * @param expected the note, of the copy under this key
-     * @param former what the object was called
-     * @param versions some of those that are read from it
-     * @param left with the last of them only: the copy that is not needed any more
+     * @param pack the remote object's ID
+     * @param expected the garbage note of the new mirror
+     * @param former the object's previous location
+     * @param versions a batch of the versions in the object
+     * @param left the obsolete mirror; present only with the last batch
      */
     record MoveCopy(ContainerRef container, long pack, long expected, String key, RemoteObject former,
             RemoteObject remote, String storageClass, Evidence evidence, List<InPlace> versions,
@@ -205,9 +214,10 @@ public sealed interface TieringCommand extends ContainerCommand {
     record InPack(ObjectKey key, VersionId version, PackEntry place) {}
 
     /**
-     * Lets the local bytes of committed versions go, or those in a former target. Answers {@link Outcome.Taken}, without those that a backup lacks.
+     * Releases the local data, or the previous location, of committed versions. Returns {@link Outcome.Taken}, without
+     * versions that no backup covers.
      *
-     * @param remoteKey of the pack that has been proven again; versions that are in another one by now stay
+     * @param remoteKey the key of the re-verified pack; versions that have since moved to another pack are skipped
      */
     record ReleaseIntents(ContainerRef container, List<IntentId> intents, String remoteKey,
             Evidence again, Graces graces) implements TieringCommand {
@@ -217,7 +227,7 @@ public sealed interface TieringCommand extends ContainerCommand {
     }
 
     /**
-    * Completes planned recalls of versions with one metachunk. Answers {@link Outcome.Taken}. The chunk files of an entry
+    * Completes planned recalls of versions with one metachunk. Returns {@link Outcome.Taken}. The chunk files of an entry
     * that is not taken become garbage. Its intent is abandoned if the version is gone, and is otherwise unchanged.
     */
     record CommitRecalls(ContainerRef container, List<RecalledVersion> versions,
@@ -243,14 +253,14 @@ public sealed interface TieringCommand extends ContainerCommand {
      */
     record RecalledVersion(IntentId intent, WriteId write, Metachunk metachunk) {}
 
-    /** Answers {@link Outcome.Advanced}. */
+    /** Moves an intent to its next state. Returns {@link Outcome.Advanced}. */
     record AdvanceIntent(ContainerRef container, Intent intent, TransitionState next,
             Graces graces) implements TieringCommand {}
 
     /**
-     * Settles notes whose packs others need still. Answers {@link Outcome.LastShares}.
+     * Settles garbage notes whose packs still hold other versions. Returns {@link Outcome.LastShares}.
      *
-     * @param deadUntil when those others move into another pack, so that the dead bytes can go
+     * @param deadUntil when those versions are repacked to reclaim the dead bytes
      */
     record GiveUpShares(ContainerRef container, List<Long> notes, Instant deadUntil) implements TieringCommand {
         public GiveUpShares {
@@ -258,7 +268,7 @@ public sealed interface TieringCommand extends ContainerCommand {
         }
     }
 
-    /** Keeps what became of proofs of remote objects; one of an object that is gone changes nothing. */
+    /** Records verification results of remote objects. Deleted objects are skipped. */
     record NoteProofs(ContainerRef container,
             List<RemoteObjects.Note> notes) implements TieringCommand {
         public NoteProofs {

@@ -14,13 +14,13 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 
 /** Maintains usage counts, garbage notes, chunk copies, backup records and indexes. */
 public sealed interface UpkeepCommand extends ContainerCommand {
-    /** Corrects the figures of what the container holds, by as much as a recount found them wrong. */
+    /** Adjusts the container's usage by the difference that a recount found. */
     record CorrectUsage(ContainerRef container, Usage missing) implements UpkeepCommand {}
 
     /**
-     * The namespace has counted what the container held as of this change.
+     * Records that the namespace's usage includes this container up to a change.
      *
-     * @param read from format level 25 on; the note is ignored if the file has changed since
+     * @param read from format level 25 on; the command is ignored if the file has changed since
      */
     record NoteCount(ContainerRef container, long position, Optional<OpenUploads> uploads,
             Optional<Read> read) implements UpkeepCommand {
@@ -38,8 +38,8 @@ public sealed interface UpkeepCommand extends ContainerCommand {
     record DeferGarbage(ContainerRef container, GarbageNote note) implements UpkeepCommand {}
 
     /**
-     * Says of chunk files, before they are made, that they are garbage unless {@link TakeCopies} takes them. Answers
-     * {@link Outcome.Drawn}, the number of the note.
+     * Records chunk files as garbage before they are written, until {@link TakeCopies} commits them. Returns the note's
+     * ID as {@link Outcome.Drawn}.
      */
     record ExpectCopies(ContainerRef container, List<ChunkReplica> copies, Instant due) implements UpkeepCommand {
         public ExpectCopies {
@@ -48,10 +48,10 @@ public sealed interface UpkeepCommand extends ContainerCommand {
     }
 
     /**
-     * Names other copies of metachunks that still have the former ones. What else was expected is garbage at once. Answers
-     * {@link Outcome.Moved} with how many have them now.
+     * Replaces the replicas of metachunks that still have the expected old ones. Unused new replicas become garbage
+     * immediately. Returns {@link Outcome.Moved} with the number updated.
      *
-     * @param expected the number of the note of the new ones
+     * @param expected the ID of the new replicas' garbage note
      */
     record TakeCopies(ContainerRef container, List<Exchange> exchanges, long expected) implements UpkeepCommand {
         public TakeCopies {

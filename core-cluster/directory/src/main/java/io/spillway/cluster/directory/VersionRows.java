@@ -16,11 +16,14 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 public interface VersionRows {
     Optional<ObjectVersion> current(ContainerRef container, ObjectKey key) throws ObjectStoreException;
 
-    /** A version by its id or as {@link VersionId#NULL}, current or not; a delete marker is none. */
+    /** Finds a current or noncurrent version by ID or as {@link VersionId#NULL}. It ignores delete markers. */
     Optional<ObjectVersion> exact(ContainerRef container, ObjectKey key, VersionId version)
             throws ObjectStoreException;
 
-    /** The same, also of a version that a rule has expired: whoever reads or moves its bytes goes on, and clients do not see it. */
+    /**
+     * Finds a version even if it has expired, so that reads and moves in progress can finish. Clients do not see
+     * expired versions.
+     */
     Optional<ObjectVersion> kept(ContainerRef container, ObjectKey key, VersionId version) throws ObjectStoreException;
 
     /**
@@ -33,7 +36,7 @@ public interface VersionRows {
     /** A page of all versions and delete markers. */
     VersionListing versions(ContainerRef container, VersionListRequest request) throws ObjectStoreException;
 
-    /** The delete marker that has this id; without one, that which stands for the object since it was deleted. */
+    /** Finds the delete marker with this ID or, without an ID, the key's current delete marker. */
     Optional<DeleteMarker> marker(ContainerRef container, ObjectKey key, Optional<VersionId> version)
             throws ObjectStoreException;
 

@@ -16,7 +16,7 @@ import static io.spillway.format1.replay.Trees.text;
 
 /** Garbage notes. Later commands name them by number, so they are numbered in the first release's order. */
 record GarbageReplay(Step step) {
-    /** Due at once: no reader outlives the migration. */
+    /** Records chunks as garbage that is due immediately, since no reader outlives the migration. */
     void noteChunks(JsonNode replicas, byte[] write) {
         insert(object().put("@", "local-chunks").set("replicas", replicas), step.now(), write);
     }

@@ -151,7 +151,7 @@ record IntentReplay(Step step, GarbageReplay garbage, WriteReplay writes) {
         place(intent, "LOCAL", null, null);
     }
 
-    /** Returns the position of the change. */
+    /** Updates the version's placement, and returns the change's log position. */
     private long place(JsonNode intent, String placement, @Nullable String target, @Nullable String storageClass) {
         step.update("UPDATE version SET placement=?, target=?, class=? WHERE key=? AND version=?", placement, target,
                 storageClass, Trees.key(intent.required("generation")), versionOf(intent));

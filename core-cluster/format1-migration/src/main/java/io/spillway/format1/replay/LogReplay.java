@@ -66,7 +66,7 @@ public final class LogReplay implements AutoCloseable {
             });
             spool.update("COMMIT");
         } catch (IOException e) {
-            // The operator has to repair the original.
+            // Name the original log in the error, since that is what the operator must repair.
             throw new IOException(String.valueOf(e.getMessage()).replace(copy.toString(), log.toString()), e);
         }
         return new LogReplay(Database.openToRead(path, SPOOL), lastIndex);

@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** One connection, on its event loop: takes requests apart, and gives each a thread. */
+/** Handles one inbound connection on its event loop, and dispatches each request to a thread. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which ends the call
 final class CallHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(CallHandler.class);
@@ -47,8 +47,8 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
     private boolean isDiscarding;
 
     /**
-     * Open connections that have not shown a certificate yet. When there are too many, the oldest one is closed, so nobody can keep a new
-     * node out by holding many. Nodes count until their handshake is done: hundreds, when all clients begin together.
+     * The connections that have not presented a certificate. At the limit the oldest is closed, so that holding many
+     * cannot keep a joining node out. Members count until their handshake ends, which can be hundreds in a burst.
      */
     static final class Strangers {
         static final int MOST = 1024;
@@ -150,7 +150,7 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
         context.writeAndFlush(response).addListener(_ -> Transport.linger(context.channel()));
     }
 
-    /** Asks for more once all that a read has brought was taken, so that at most one is under way. */
+    /** Requests more data only after the previous read is processed, so that at most one read is pending. */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         IncomingCall call = current;
@@ -170,8 +170,8 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        // A scanner, a node of another cluster, or one that was killed.
-        LOG.debug("a connection of another node ends", cause);
+        // The peer is typically a port scanner, a node of another cluster, or a killed node.
+        LOG.debug("a connection from another node failed", cause);
         var _ = context.close();
     }
 
@@ -183,8 +183,8 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
             call.refuse(e.status(), String.valueOf(e.getMessage()));
         } catch (IOException | RuntimeException e) {
             LOG.atLevel(call.caller().isPresent() ? Level.WARN : Level.DEBUG).setCause(e)
-                    .log("{} {} of another node failed", call.method(), call.path());
-            call.refuse(RefusedCall.FAILED, "it failed there; the log of that node has more");
+                    .log("{} {} from another node failed", call.method(), call.path());
+            call.refuse(RefusedCall.FAILED, "the request failed on the other node; see that node's log");
         }
     }
 

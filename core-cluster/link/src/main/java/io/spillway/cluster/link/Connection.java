@@ -50,11 +50,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Shared by all clients of the process. */
     private static final EventLoopGroup LOOPS = Transport.loops("node-client");
     private static final Duration CONNECT = Duration.ofSeconds(2);
-    /** No node restarts in this time. */
+    /** This is too short for a node to have restarted. */
     private static final long MOMENT = Duration.ofMillis(500).toNanos();
 
     private final Channel channel;
-    /** At most "100 Continue", the final response, and an empty element for the end of the connection. */
+    /**
+     * The queue holds at most "100 Continue", the final response, and an empty element for the end of the connection.
+     */
     private final BlockingQueue<Optional<Response>> responses = new ArrayBlockingQueue<>(3);
     private volatile Duration timeout = CONNECT;
     private volatile @Nullable InboundBody body;
@@ -103,7 +105,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             while (cause.getCause() != null) {
                 cause = cause.getCause();
             }
-            throw new IOException(Objects.requireNonNullElse(cause.getMessage(), "it has hung up"), e);
+            throw new IOException(Objects.requireNonNullElse(cause.getMessage(), "it closed the connection"), e);
         } catch (InterruptedException _) {
             connecting.channel().close();
             Thread.currentThread().interrupt();
@@ -194,7 +196,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private IOException hungUp() {
         Throwable cause = failure;
         return cause == null
-                ? new EOFException("the other node has hung up")
+                ? new EOFException("the other node closed the connection")
                 : new IOException("the connection to the other node failed: " + cause.getMessage(), cause);
     }
 
@@ -261,7 +263,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         hasUploaded = true;
     }
 
-    /** Whether its last call was an upload that the other node took a moment ago. */
+    /** Returns whether the last call was an upload that the peer has just accepted. */
     boolean hasJustUploaded() {
         return hasUploaded && System.nanoTime() - idleSince < MOMENT;
     }

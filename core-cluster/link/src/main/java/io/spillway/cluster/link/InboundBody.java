@@ -140,7 +140,7 @@ public final class InboundBody extends InputStream {
             waiting = target;
             while (!drain(target)) {
                 if (isClosed) {
-                    throw new IOException("the other node has hung up, or the call is over");
+                    throw new IOException("the other node closed the connection, or the call has ended");
                 }
                 if (failure != null) {
                     throw new IOException(failure.getMessage(), failure);

@@ -31,9 +31,12 @@ import org.jspecify.annotations.Nullable;
 /** A call between its connection's event loop, which brings the body, and the thread that serves it. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which ends the call
 final class IncomingCall implements NodeCall {
-    /** For a body that stops coming. A fragment gets bytes once per stripe, which takes the slowest client over four minutes. */
+    /**
+     * The timeout for a body that stops arriving. A fragment gets data once per stripe, which takes the slowest client
+     * over four minutes.
+     */
     private static final Duration IDLE = Duration.ofMinutes(6);
-    /** For a body that nobody reads. */
+    /** The timeout for a body that the service does not read. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final ChannelHandlerContext context;
@@ -85,7 +88,7 @@ final class IncomingCall implements NodeCall {
         return caller;
     }
 
-    /** From the event loop; takes the content over. */
+    /** Takes ownership of the content. The event loop calls it. */
     void offer(HttpContent content) {
         if (content instanceof LastHttpContent) {
             stopWatching();

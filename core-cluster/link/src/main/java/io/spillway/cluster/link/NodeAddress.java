@@ -8,7 +8,7 @@ import java.net.NetworkInterface;
 import java.util.Optional;
 
 /**
- * Where a node is for other nodes. Two ports are used: this one for calls, and the next one for the directory's log.
+ * A node's cluster address. This port serves calls, and the next one the Raft log.
  *
  * @param host a name or an address; IPv6 without brackets
  */
@@ -36,7 +36,7 @@ public record NodeAddress(String host, int port) {
         }
     }
 
-    /** The first address of this machine that others may reach, at the usual port. */
+    /** Returns this machine's first routable IPv4 address, with the default port. */
     public static NodeAddress ofThisMachine() {
         try {
             for (NetworkInterface card : NetworkInterface.networkInterfaces().toList()) {
@@ -52,11 +52,10 @@ public record NodeAddress(String host, int port) {
             // The message below says what to do.
         }
         throw new IllegalArgumentException(
-                "no address of this machine is known that other nodes could reach; name one with"
-                        + " --address HOST:PORT, or by cluster.address");
+                "cannot find an address of this machine that other nodes can reach; set --address HOST:PORT or cluster.address");
     }
 
-    /** Where the directory's log of the node listens. */
+    /** Returns the address of the node's Raft log. */
     public NodeAddress log() {
         return new NodeAddress(host, port + 1);
     }

@@ -10,38 +10,36 @@ import io.spillway.cluster.api.name.NodeId;
 public interface NodeCall {
     String method();
 
-    /** Without the part behind a question mark. */
+    /** Returns the path without the query string. */
     String path();
 
-    /** What stands behind the question mark. */
+    /** Returns a query parameter. */
     Optional<String> parameter(String name);
 
-    /** Who calls; empty if it has no certificate of this cluster. */
+    /** Returns the calling node; empty if it has no certificate of this cluster. */
     Optional<NodeId> caller();
 
-    /** The body. Asking for it tells a caller who waits with it to send it. */
+    /** Returns the request body, and sends "100 Continue" if the caller expects it. */
     InboundBody body();
 
     /** A direct buffer that is valid until the call ends. */
     ByteBuffer buffer(int capacity);
 
-    /** A line that stands behind the body; only there when the body has been read to its end. */
+    /** Returns an HTTP trailer, which is available only after the whole body is read. */
     Optional<String> trailer(String name);
 
-    /** Answers all at once. */
+    /** Sends a complete response. */
     void answer(int status, byte[] body) throws IOException;
 
-    /**
-     * Answers as it comes. Close the stream only when all is written: otherwise the caller is told that the answer is broken.
-     */
+    /** Starts a streamed response. Close it only on success: the caller sees an unclosed stream as a failure. */
     OutboundBody answer() throws IOException;
 
-    /** Carries calls out. */
+    /** Handles calls from other nodes. */
     interface Service {
         /**
-         * Whoever listens sees to it that only nodes get here.
+         * Handles one call. The code that installs the service must authenticate callers.
          *
-         * @throws RefusedCall to be told to the caller; any other failure is told without details
+         * @throws RefusedCall to send its message to the caller; other failures are reported without details
          */
         void serve(NodeCall call) throws IOException;
     }

@@ -43,18 +43,16 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.datadirectory.PrivateFile;
 
 /**
- * The certificate by which a node proves itself to the others, and the authority of the cluster that signs them all. Each
- * node has the authority's key, so that any of them can take in another one.
- *
- * <p>Both are in one PKCS #12 file.
+ * A node's certificate and the cluster's CA, in one PKCS #12 file. Every node has the CA's key, so any of them can
+ * admit a new node.
  */
 public final class NodeCertificates {
     private static final String AUTHORITY = "authority";
     private static final String NODE = "node";
     private static final String TYPE = "PKCS12";
-    /** The format asks for one. What protects the file is that only its owner may read it. */
+    /** PKCS #12 requires a password. The real protection is the file's owner-only permissions. */
     private static final String PASSWORD = "spillway";
-    /** When less is left, there is a new one. */
+    /** The certificate is renewed this long before it expires. */
     private static final Duration LEFT = Duration.ofDays(120);
     private static final Pattern NAME = Pattern.compile("CN=([0-9a-f-]{36})");
 
@@ -70,7 +68,7 @@ public final class NodeCertificates {
         this.keys = read(file);
     }
 
-    /** Makes an authority for a cluster, and this node's certificate. */
+    /** Creates a cluster's CA and this node's certificate. */
     public static NodeCertificates found(Path file, ClusterId cluster, NodeId node, String host) throws IOException {
         try {
             return accept(file, issue(CertificateAuthority.create(cluster), node, host));
@@ -79,12 +77,12 @@ public final class NodeCertificates {
         }
     }
 
-    /** Opens what was made here, or given to this node when it joined. */
+    /** Loads an existing certificate file. */
     public static NodeCertificates open(Path file) throws IOException {
         return new NodeCertificates(file);
     }
 
-    /** Keeps what {@link #forNode} made elsewhere. */
+    /** Stores a certificate file issued by {@link #forNode}. */
     public static NodeCertificates accept(Path file, byte[] given) throws IOException {
         Files.createDirectories(Objects.requireNonNull(file.toAbsolutePath().getParent()),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -92,7 +90,7 @@ public final class NodeCertificates {
         return new NodeCertificates(file);
     }
 
-    /** A file for another node: the authority, and a certificate of its own. */
+    /** Issues a certificate file for another node, including the CA. */
     public byte[] forNode(NodeId node, String host) throws IOException {
         try {
             return issue(
@@ -118,9 +116,9 @@ public final class NodeCertificates {
     }
 
     /**
-     * Makes a new certificate if the old one ends soon. Connections go on, and new ones have the new one.
+     * Renews the certificate if it expires soon. Existing connections are unaffected.
      *
-     * @return whether it did
+     * @return whether it was renewed
      */
     public boolean renewIfDue(Instant now, NodeId node, String host) throws IOException {
         if (Duration.between(now, keys.node.getNotAfter().toInstant()).compareTo(LEFT) > 0) {
@@ -161,12 +159,11 @@ public final class NodeCertificates {
         }
     }
 
-    /** Until when this node's certificate is good. */
     public Instant expires() {
         return keys.node.getNotAfter().toInstant();
     }
 
-    /** By which a node that joins knows that it talks to the right cluster: the first half of the authority's SHA-256. */
+    /** Returns the first half of the CA certificate's SHA-256, which a joining node pins. */
     public byte[] fingerprint() {
         return fingerprint(keys.authority);
     }
@@ -180,7 +177,7 @@ public final class NodeCertificates {
         }
     }
 
-    /** Proves this node, by the newest certificate. */
+    /** Returns a key manager that presents this node's current certificate. */
     public X509ExtendedKeyManager keyManager() {
         return new Newest();
     }
@@ -222,7 +219,7 @@ public final class NodeCertificates {
         }
     }
 
-    /** Trusts whoever has a certificate of the authority with this fingerprint. */
+    /** Returns a trust manager that accepts certificates of the CA with this fingerprint. */
     static X509TrustManager trusting(byte[] fingerprint) {
         return new X509TrustManager() {
             @Override
@@ -236,7 +233,7 @@ public final class NodeCertificates {
                 } catch (GeneralSecurityException e) {
                     throw new CertificateException("its certificate is not signed by its authority", e);
                 }
-                throw new CertificateException("it is of another cluster than the invitation");
+                throw new CertificateException("its certificate belongs to another cluster than the invitation");
             }
 
             @Override
@@ -268,7 +265,7 @@ public final class NodeCertificates {
 
     private static IOException unusable(Path file, Exception e) {
         return new IOException("the certificates in " + file + " cannot be read (" + e.getMessage()
-                + "); put back a good copy, or have this node join again", e);
+                + "); restore the file from a backup, or have this node join again", e);
     }
 
     /** Asks for the certificate at each handshake, so that a new one needs no restart. */

@@ -22,18 +22,18 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.link.Connection.Response;
 import org.jspecify.annotations.Nullable;
 
-/** Calls one other node. Used by many threads, each of which blocks; connections are kept for the next call. */
+/** A blocking, thread-safe client of one other node, with a connection pool. */
 public final class NodeClient implements AutoCloseable {
     /** A burst of requests keeps its connections. An idle one holds no buffers. */
     private static final int KEPT = 1024;
-    /** Well below the time after which the other side, or a firewall, gives an idle connection up. */
+    /** This is well below the idle timeouts of peers and firewalls. */
     private static final long KEPT_FOR = TimeUnit.SECONDS.toNanos(30);
 
     private final NodeAddress address;
     private final Optional<NodeId> expected;
     private final SslContext tls;
     private final Deque<Connection> idle = new ArrayDeque<>();
-    /** Idle or in use. */
+    /** All open connections, idle or in use. */
     private final Set<Connection> open = ConcurrentHashMap.newKeySet();
     private final AtomicLong handshakes = new AtomicLong();
     private boolean closed;
@@ -43,12 +43,15 @@ public final class NodeClient implements AutoCloseable {
         this(address, Optional.of(expected), mutual(certificates));
     }
 
-    /** For any node of the cluster that is at the address. */
+    /** Creates a client that accepts any node of the cluster at the address. */
     public NodeClient(NodeAddress address, NodeCertificates certificates) {
         this(address, Optional.empty(), mutual(certificates));
     }
 
-    /** For a node that has no certificate yet: it knows the cluster by {@link NodeCertificates#fingerprint}. */
+    /**
+     * Creates a client for a joining node, which has no certificate and pins the cluster's
+     * {@link NodeCertificates#fingerprint}.
+     */
     public static NodeClient unknown(NodeAddress address, byte[] authority) {
         return new NodeClient(address, Optional.empty(),
                 SslContextBuilder.forClient().trustManager(NodeCertificates.trusting(authority)));
@@ -85,12 +88,12 @@ public final class NodeClient implements AutoCloseable {
     }
 
     /**
-     * Calls and waits for the whole answer.
+     * Sends a request and returns the whole response.
      *
-     * @param patience for each part of the answer
-     * @throws RefusedCall if the other node does not do it
-     * @throws ConnectException if the call has not reached it
-     * @throws IOException if no answer came; then it may have been done
+     * @param patience the timeout for each part of the response
+     * @throws RefusedCall if the peer rejects it
+     * @throws ConnectException if it never reached the peer
+     * @throws IOException if the outcome is unknown
      */
     public byte[] call(String method, String path, byte[] body, Duration patience) throws IOException {
         try (Answer answer = open(method, path, body, patience)) {
@@ -98,23 +101,23 @@ public final class NodeClient implements AutoCloseable {
         }
     }
 
-    /** As {@link #call}, for what must not be done twice: it is never sent again, and not over a connection that may have ended. */
+    /** Sends a non-idempotent request on a new connection, and never retries it. */
     public byte[] once(String path, byte[] body, Duration patience) throws IOException {
         try (Answer answer = over(connect(patience), connection -> send(connection, "POST", path, body, patience))) {
             return answer.body().readAllBytes();
         }
     }
 
-    /** An answer that is read as it comes. */
+    /** A streamed response. */
     public interface Answer extends AutoCloseable {
         InboundBody body();
 
-        /** Gives the connection back if the answer was read to its end. */
+        /** Returns the connection to the pool if the response was read completely. */
         @Override
         void close();
     }
 
-    /** As {@link #call}, for large answers. */
+    /** Sends a request like {@link #call}, but streams the response. */
     public Answer open(String method, String path, byte[] body, Duration patience) throws IOException {
         return first(patience, connection -> send(connection, method, path, body, patience));
     }
@@ -126,17 +129,17 @@ public final class NodeClient implements AutoCloseable {
     }
 
     /**
-     * Begins to send something large; returns when the other node wants it.
+     * Starts an upload, and waits for "100 Continue".
      *
-     * @throws RefusedCall if it does not
+     * @throws RefusedCall if the peer rejects it
      */
     public Upload upload(String path, Duration patience) throws IOException {
         return first(patience, connection -> begin(connection, path, patience));
     }
 
     /**
-     * As {@link #upload}, for one of many in a row. It does not ask first where the other node has just taken one, which saves a
-     * round trip. If that node refuses it then, the upload breaks off, and so does the connection.
+     * Starts an upload, skipping the "100 Continue" round trip if the connection has just completed another. A
+     * rejection then aborts both the upload and the connection.
      */
     public Upload uploadNext(String path, Duration patience) throws IOException {
         return first(patience, connection -> {
@@ -152,7 +155,7 @@ public final class NodeClient implements AutoCloseable {
         T over(Connection connection) throws IOException;
     }
 
-    /** Over a connection that was kept, if there is one. */
+    /** Runs a call on a pooled connection, or on a new one if there is none or it is stale. */
     private <T> T first(Duration patience, Call<T> call) throws IOException {
         Connection kept = takeIdle();
         if (kept != null) {
@@ -188,7 +191,7 @@ public final class NodeClient implements AutoCloseable {
             // The request stays incomplete, so the connection cannot carry another.
             try {
                 throw head.status() / 100 == 2
-                        ? new IOException(address + " answered before it was asked to")
+                        ? new IOException(address + " responded before the upload was sent")
                         : refusal(head);
             } finally {
                 connection.close();
@@ -197,7 +200,7 @@ public final class NodeClient implements AutoCloseable {
         return new Upload(connection);
     }
 
-    /** A body on its way. Used by one thread at a time. */
+    /** A running upload. Not thread-safe. */
     public final class Upload implements AutoCloseable {
         private final Connection connection;
         private final OutboundBody body;
@@ -217,7 +220,7 @@ public final class NodeClient implements AutoCloseable {
             }
         }
 
-        /** Ends the body with a line behind it, and waits for the answer. */
+        /** Ends the body with a trailer, and waits for the response. */
         public void end(String trailer, String value) throws IOException {
             body.end(trailer, value);
             try (Answer answer = answer(connection, connection.response())) {
@@ -231,7 +234,7 @@ public final class NodeClient implements AutoCloseable {
             }
         }
 
-        /** Breaks it off, unless it was ended. */
+        /** Aborts the upload unless it has ended. */
         @Override
         public void close() {
             if (!body.isEnded()) {
@@ -242,7 +245,7 @@ public final class NodeClient implements AutoCloseable {
 
     private RefusedCall refusal(Response head) throws IOException {
         String why = new String(head.body().readNBytes(4096), StandardCharsets.UTF_8);
-        return new RefusedCall(head.status(), why.isEmpty() ? address + " refuses it" : why);
+        return new RefusedCall(head.status(), why.isEmpty() ? address + " refused the request" : why);
     }
 
     private Answer answer(Connection connection, Response head) throws IOException {
@@ -294,7 +297,7 @@ public final class NodeClient implements AutoCloseable {
         try {
             return over(Connection.open(address, tls, patience), connection -> {
                 if (expected.isPresent() && !connection.peer().equals(expected)) {
-                    throw new IOException(address + " is another node than " + expected.get()
+                    throw new IOException(address + " is not node " + expected.get()
                             + "; if that one has moved, have it join again");
                 }
                 handshakes.incrementAndGet();
@@ -309,7 +312,7 @@ public final class NodeClient implements AutoCloseable {
         }
     }
 
-    /** Ends all calls on their way. A machine that is gone never tells, and whoever sends to it would wait for many minutes. */
+    /** Aborts all running calls, which would otherwise wait many minutes for a dead machine. */
     public void hangUp() {
         open.forEach(Connection::abort);
     }

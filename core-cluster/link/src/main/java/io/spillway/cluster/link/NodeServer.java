@@ -23,7 +23,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.spillway.cluster.link.NodeCall.Service;
 
-/** Listens to the other nodes. */
+/** The HTTPS server for calls from other nodes. */
 public final class NodeServer implements AutoCloseable {
     private static final Duration CLOSING = Duration.ofSeconds(2);
 
@@ -33,9 +33,9 @@ public final class NodeServer implements AutoCloseable {
     private final CallHandler.Strangers strangers = new CallHandler.Strangers();
     private final Channel listening;
 
-    /** @throws IOException if the address cannot be listened at */
+    /** @throws IOException if the address cannot be bound */
     public NodeServer(NodeAddress address, NodeCertificates certificates, Service service) throws IOException {
-        // A node that joins has no certificate yet; each service says whom it answers.
+        // Client certificates are optional, because a joining node has none. Each service checks its callers.
         SslContext tls = Transport.tls(SslContextBuilder.forServer(certificates.keyManager())
                 .trustManager(certificates.trustManager()).clientAuth(ClientAuth.OPTIONAL));
         this.threads = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("node-call-", 0).factory());
@@ -53,8 +53,8 @@ public final class NodeServer implements AutoCloseable {
                 }).bind(address.socket()).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             end();
-            throw new IOException("this node cannot listen at " + address + " for the others (" + bound.cause()
-                    .getMessage() + "); choose an address of this machine with a free port by cluster.address",
+            throw new IOException("this node cannot listen at " + address + " for cluster traffic (" + bound.cause()
+                    .getMessage() + "); set cluster.address to an address of this machine with a free port",
                     bound.cause());
         }
         this.listening = bound.channel();

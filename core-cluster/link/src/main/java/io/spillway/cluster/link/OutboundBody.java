@@ -18,7 +18,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import org.jspecify.annotations.Nullable;
 /** A chunked body of a request or response, written by one thread. The event loop sends one part while that thread prepares the next. */
 public final class OutboundBody extends OutputStream {
-    /** One block of a chunk. */
+    /** A body part has the size of one chunk block. */
     private static final int PART = 256 << 10;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -85,7 +85,7 @@ public final class OutboundBody extends OutputStream {
         }
         if (failure != null || !channel.isActive()) {
             window.release(length);
-            throw new IOException("the other node has hung up", failure);
+            throw new IOException("the other node closed the connection", failure);
         }
     }
 

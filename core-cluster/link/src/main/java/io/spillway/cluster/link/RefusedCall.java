@@ -2,13 +2,12 @@ package io.spillway.cluster.link;
 
 import java.io.IOException;
 
-/** Another node has understood a call and does not do what it asks for. */
+/** An error response from another node, with its HTTP status. */
 public final class RefusedCall extends IOException {
-    /** The request makes no sense there. */
     public static final int BAD = 400;
     public static final int FORBIDDEN = 403;
     public static final int NOT_FOUND = 404;
-    /** Something else stands in the way, such as that the node does not lead. */
+    /** The request conflicts with the node's state, for example because it is not the leader. */
     public static final int CONFLICT = 409;
     public static final int GONE = 410;
     public static final int FAILED = 500;

@@ -30,7 +30,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import org.slf4j.LoggerFactory;
 /** What both ends of the link share: epoll and BoringSSL where their libraries load, otherwise NIO and the JDK's TLS. */
 final class Transport {
-    /** The most bytes of one socket read, and of a body that wait for their reader. Less in the small memory profile. */
+    /** The maximum size of a socket read, and of a body's unread backlog. It is lower with a small heap. */
     static final int WINDOW = Runtime.getRuntime().maxMemory() < 256 << 20 ? 32 << 10 : 256 << 10;
 
     /** An event loop encrypts about 10 Gbit/s. */

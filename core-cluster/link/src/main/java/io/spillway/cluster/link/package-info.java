@@ -1,6 +1,7 @@
 /**
- * How the nodes of a cluster talk to each other: HTTP over mutual TLS, with certificates of the cluster's own. What they say
- * is decided by those who offer services here.
+ * The transport between nodes: HTTP over mutual TLS. {@code NodeServer} accepts calls, {@code NodeClient} makes them
+ * over pooled connections, and {@code NodeCertificates} holds the cluster's CA and the node's certificate. Other
+ * modules define the services.
  */
 @NullMarked
 package io.spillway.cluster.link;

@@ -302,7 +302,7 @@ class NodeLinkTest {
     void anotherNodeOrClusterIsNotTrusted() throws IOException {
         try (NodeClient client = new NodeClient(address, SECOND, second)) {
             assertThatThrownBy(() -> client.call("GET", "/who", new byte[0], PATIENCE))
-                    .hasMessageContaining("is another node than " + SECOND);
+                    .hasMessageContaining("is not node " + SECOND);
         }
         NodeCertificates other = NodeCertificates.found(folder.resolve("other.p12"), CLUSTER, FIRST, "127.0.0.1");
         try (NodeClient client = new NodeClient(address, FIRST, other)) {
@@ -465,7 +465,7 @@ class NodeLinkTest {
         try (NodeClient client = new NodeClient(address, FIRST, second);
                 NodeClient.Answer answer = client.open("GET", "/many", new byte[0], PATIENCE)) {
             client.hangUp();
-            assertThatThrownBy(answer.body()::readAllBytes).hasMessageContaining("hung up");
+            assertThatThrownBy(answer.body()::readAllBytes).hasMessageContaining("closed the connection");
         }
     }
 

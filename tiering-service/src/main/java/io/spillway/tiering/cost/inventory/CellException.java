@@ -7,9 +7,9 @@ final class CellException extends Exception {
     enum Kind {
         /** The row is left out. */
         UNREADABLE,
-        /** It has two readings; another row may show which one the file means. */
+        /** The cell has two interpretations, and another row may show which is right. */
         AMBIGUOUS,
-        /** It shows that earlier rows may have been misread. */
+        /** The cell shows that earlier rows may have been misread. */
         CONTRADICTING
     }
 

@@ -136,14 +136,14 @@ record Columns(int bucket, int folder, int key, int size, long unit, int modifie
         return wanted.stream().filter(names::contains).map(names::indexOf).findFirst().orElse(-1);
     }
 
-    /** Of names such as {@code Size (MB)} and {@code size_in_bytes}. */
+    /** Returns the unit, in bytes, of a column name such as {@code Size (MB)} or {@code size_in_bytes}. */
     private static OptionalLong unitIn(String name) {
         return SIZE.stream().filter(name::startsWith)
                 .map(size -> Sizes.unit(name.substring(size.length()).replaceFirst("^in", "")))
                 .filter(OptionalLong::isPresent).findFirst().orElseGet(OptionalLong::empty);
     }
 
-    /** Those of the three necessary columns that are not there. */
+    /** Returns the names of the required columns that are missing. */
     List<String> missing() {
         return Stream.of(key < 0 ? "key" : "", size < 0 ? "size" : "", modified < 0 ? "modified" : "")
                 .filter(name -> !name.isEmpty()).toList();
@@ -170,7 +170,7 @@ record Columns(int bucket, int folder, int key, int size, long unit, int modifie
                 : above + (above.indexOf('\\') >= 0 ? "\\" : "/") + cell(row, key);
     }
 
-    /** Empty for a column that is not there. */
+    /** Returns a cell's text; empty if the column is missing. */
     static String cell(List<String> row, int column) {
         return column < 0 || column >= row.size() ? "" : row.get(column);
     }

@@ -18,7 +18,7 @@ final class FallbackReader extends Reader {
     private final Runnable fellBack;
     private final CharsetDecoder utf8 = StandardCharsets.UTF_8.newDecoder();
     private final ByteBuffer bytes = ByteBuffer.allocate(1 << 16).flip();
-    /** No byte becomes more than one character, so there is always room. */
+    /** No byte decodes to more than one character, so this buffer cannot overflow. */
     private final CharBuffer chars = CharBuffer.allocate(1 << 16).flip();
 
     /** @param fellBack told of each byte that is not UTF-8 */

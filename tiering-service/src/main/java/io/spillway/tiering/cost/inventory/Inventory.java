@@ -35,12 +35,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Inventory {
 
-    /** Characters that are looked at to tell the form. */
+    /** This many characters are sampled to detect the format. */
     private static final int SAMPLE = 256 << 10;
     private static final String GZIP = "1f8b";
     private static final Map<String, String> NO_TEXT = Map.of("504b0304", "a spreadsheet or a zip file", "d0cf11e0",
             "a spreadsheet", "50415231", "a Parquet file", "28b52ffd", "packed by zstd", "fd377a58", "packed by xz");
-    /** An array, and not the time with which {@code mc ls} begins a line. */
+    /** Matches the start of JSON, but not the bracketed time that starts a line of {@code mc ls}. */
     private static final Pattern JSON = Pattern.compile("\\s*(?:// .*\\s+){0,20}(\\{|\\[\\s*([\\[\\]{\"]|$))");
 
     /** S3 quotes every field, and begins with the bucket. */
@@ -69,7 +69,7 @@ public final class Inventory {
     }
 
     /**
-     * What the file itself may not tell.
+     * Supplies format details that may not be detectable from the file.
      *
      * @param prefix folders at the beginning of paths that will not be part of the keys
      */
@@ -78,12 +78,12 @@ public final class Inventory {
     }
 
     /**
-     * What was not counted, and what was assumed.
+     * Summarises skipped rows and assumptions.
      *
-     * @param unread rows, with the first {@code reasons}
-     * @param older versions and delete markers
-     * @param files whether the times may be those of files, which an upload does not keep
-     * @param uploads whether some objects have only the time of their upload
+     * @param unread the number of unreadable rows, with the first {@code reasons}
+     * @param older the number of noncurrent versions and delete markers
+     * @param files whether times may be file times, which an upload does not preserve
+     * @param uploads whether some objects have only an upload time
      */
     public record Left(long unread, List<String> reasons, long older, List<String> notes, boolean files,
             boolean uploads) {
@@ -239,6 +239,6 @@ public final class Inventory {
             }
         }
         throw new InventoryException("the manifest " + manifest + " names " + key
-                + ", which is not there; copy it into the same folder");
+                + ", which is missing; copy it into the same folder");
     }
 }

@@ -66,7 +66,7 @@ final class JsonListing {
             listing.leaveUnlistedFolders();
             if (listing.schema.isEmpty() != listing.files.isEmpty()) {
                 throw new InventoryException(
-                        file + " is no manifest of an S3 inventory: it names no fileSchema or no files");
+                        file + " is not an S3 inventory manifest: it names no fileSchema or no files");
             }
             return Optional.of(new Manifest(List.of(listing.schema.split(",", -1)), listing.files))
                     .filter(manifest -> !manifest.files().isEmpty());
@@ -108,7 +108,7 @@ final class JsonListing {
         }
         // --query 'Contents[].[Key,Size,LastModified]', in any order.
         if (scalars.size() != 3 || number < 0) {
-            rows.leave(file, line, "it is no list of a key, a size and a time");
+            rows.leave(file, line, "it is not a list of a key, a size and a time");
             return;
         }
         String size = scalars.remove(number);

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** Turns the rows of any form of inventory into objects, and keeps count of what it leaves out or has to assume. */
 final class Rows {
 
-    /** The reasons that are told; all such rows are counted. */
+    /** All skipped rows are counted, but only this many are explained. */
     private static final int TOLD = 5;
-    /** Ambiguous rows that wait for one that settles their reading: some tens of megabytes. */
+    /** Ambiguous rows are deferred until another row resolves them. This many take tens of megabytes. */
     private static final int MOST_WAITING = 100_000;
     private static final int LONGEST_REASON = 300;
 
@@ -159,12 +159,12 @@ final class Rows {
         older++;
     }
 
-    /** Something that was assumed. It is told once, so it must not vary from row to row. */
+    /** Records an assumption. Duplicates are dropped, so the text must not vary by row. */
     void note(String assumption) {
         notes.add(assumption);
     }
 
-    /** After the last row. */
+    /** Processes the deferred rows and returns the summary. */
     Left finish(Path file) throws InventoryException {
         for (Row row : waiting) {
             add(row, false);

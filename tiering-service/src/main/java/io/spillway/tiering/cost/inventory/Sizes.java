@@ -12,7 +12,9 @@ import java.util.regex.Pattern;
 
 import io.spillway.tiering.cost.inventory.CellException.Kind;
 
-/** The sizes of one inventory: with separators of thousands, a decimal point or comma, an exponent or a unit. */
+/**
+ * Parses an inventory's sizes, which may have thousands separators, a decimal point or comma, an exponent or a unit.
+ */
 final class Sizes {
 
     private static final Pattern SIZE = Pattern.compile("\\+?(\\d[\\d.,]{0,40})([eE][+-]?\\d\\d?)?([A-Za-z]*)");
@@ -106,6 +108,6 @@ final class Sizes {
     }
 
     private static CellException unreadable(String cell) {
-        return new CellException(Kind.UNREADABLE, "\"" + cell + "\" is no size in bytes");
+        return new CellException(Kind.UNREADABLE, "\"" + cell + "\" is not a size in bytes");
     }
 }

@@ -34,9 +34,9 @@ import io.spillway.tiering.cost.inventory.Rows.Source;
 record Table(char separator, Columns columns, List<String> header, int skipped) {
 
     private static final String SEPARATORS = ",;\t|";
-    /** Titles, comments and Excel's {@code sep=;} may stand above the header. */
+    /** Up to this many lines of titles, comments and Excel's {@code sep=;} may precede the header. */
     private static final int MOST_TITLES = 50;
-    /** S3's own files may begin with so many delete markers, which have no size. */
+    /** S3's inventory files may begin with this many delete markers, which have no size. */
     private static final int MOST_MARKERS = 1_000;
     private static final int SAMPLE = 300;
 
@@ -158,7 +158,10 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
         return false;
     }
 
-    /** Empty rows, rulers, comments, totals and the header once more. None of them has a digit where the time belongs. */
+    /**
+     * Returns whether a row is empty, a ruler, a comment, a total or a repeated header. None of these has a digit in
+     * the time column.
+     */
     private boolean isDecoration(List<String> row) {
         String time = Columns.cell(row, columns.modified());
         if (!time.isEmpty() && Character.isDigit(time.charAt(0))) {
@@ -170,7 +173,10 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
                 || !header.isEmpty() && time.strip().equals(header.get(columns.modified()).strip());
     }
 
-    /** More cells than columns, and a bare number as the time: a separator inside a number has moved the cells. */
+    /**
+     * Returns whether a separator inside a number has shifted the cells, leaving extra cells and a bare number as the
+     * time.
+     */
     private boolean isShifted(List<String> row) {
         return extra(row) > 0 && row.get(columns.modified()).matches("\\s*[0-9]{1,8}([.][0-9]*)?\\s*");
     }
@@ -197,7 +203,7 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
                 row.subList(columns.key() + extra + 1, row.size())).flatMap(List::stream).toList();
     }
 
-    /** As in the header by which S3 takes them: {@code project=apollo&stage=raw}. */
+    /** Parses tags in the form of S3's tagging header: {@code project=apollo&stage=raw}. */
     private static Map<String, String> tags(String text) {
         Map<String, String> tags = new HashMap<>();
         for (String tag : text.isBlank() ? new String[0] : text.strip().split("&")) {

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import io.spillway.tiering.cost.inventory.CellException.Kind;
 import io.spillway.tiering.cost.inventory.Inventory.DateOrder;
 
-/** The times of one inventory, as programs and spreadsheets write them. Without an offset they are UTC. */
+/** Parses an inventory's timestamps in the formats of programs and spreadsheets. The default offset is UTC. */
 final class Times {
 
     private static final Pattern CLOCK = Pattern
@@ -65,11 +65,11 @@ final class Times {
                             number(text, 11, 13), number(text, 14, 16), number(text, 17, 19))
                     : unusual(Normalizer.normalize(text, Normalizer.Form.NFKC).strip());
         } catch (DateTimeException | NumberFormatException _) {
-            throw new CellException(Kind.UNREADABLE, "\"" + cell + "\" is no time, as in 2026-12-24T18:00:00Z");
+            throw new CellException(Kind.UNREADABLE, "\"" + cell + "\" is not a time such as 2026-12-24T18:00:00Z");
         }
     }
 
-    /** The usual form is read without patterns: ten million of them take half a second so. */
+    /** ISO timestamps bypass the regular expressions, so ten million parse in half a second. */
     private static boolean isUsual(String text) {
         int length = text.length();
         return length >= 19 && text.charAt(4) == '-' && text.charAt(13) == ':' && text.charAt(16) == ':'
@@ -203,7 +203,7 @@ final class Times {
                     .orElseThrow(() -> new CellException(Kind.AMBIGUOUS, "\"" + written
                             + "\" may have the day or the month first; say which with --date-order dmy or --date-order mdy"));
         }
-        // A date that does not exist shows nothing.
+        // An invalid date must not determine the date order.
         LocalDate _ = LocalDate.of(year, Math.min(first, second), Math.max(first, second));
         DateOrder shown = first > 12 ? DateOrder.DMY : DateOrder.MDY;
         if (order.orElse(shown) != shown) {
@@ -223,7 +223,7 @@ final class Times {
         };
     }
 
-    /** From 1; 0 for what is no English name of a month. */
+    /** Returns the number, from 1, of an English month name; 0 for any other text. */
     private static int month(String name) {
         return name.length() < 3 ? 0 : MONTHS.indexOf(name.substring(0, 3).toLowerCase(Locale.ROOT)) + 1;
     }

@@ -31,30 +31,28 @@ import io.spillway.tiering.target.LineSpeeds;
 import io.spillway.tiering.target.TargetRequest;
 
 /**
- * What somebody wants to know of a bill.
+ * The assumptions of a cost estimate.
  *
- * @param targets places by the name of a target: of one that is not there yet, or that has no prices of its own
- * @param staying what the objects cost where they are: a place, or an amount for a TiB and a month
- * @param readShare of the tiered bytes that are read in a month
+ * @param targets price locations by target name, for targets that do not exist or have no prices
+ * @param staying the cost of not moving: a price location, or an amount per TiB-month
+ * @param readShare the fraction of tiered bytes read per month
  * @param until when the objects are deleted
- * @param prices the text of a price book that changes or adds some
- * @param bytesPerSecond that moves may take; 0 if that is not known
+ * @param prices the text of a price book with overrides
+ * @param bytesPerSecond the bandwidth for moves; 0 if unknown
  */
 public record BillRequest(Map<String, String> targets, Optional<String> staying, double readShare, Growth growth,
         Optional<Instant> until, Optional<String> prices, double bytesPerSecond) {
-    /** How the engine sends objects if it is not told otherwise. */
     public static final RemoteLayout USUAL = layout(TargetRequest.USUAL_PACKS);
-    /** Assumes nothing. */
     public static final BillRequest PLAIN = new BillRequest(Map.of(), Optional.empty(), 0, new Growth.None(),
             Optional.empty(), Optional.empty(), 0);
-    /** Of an appliance with default settings. */
+    /** The background traffic of an appliance with default settings. */
     private static final Conditions.Upkeep USUAL_UPKEEP = EngineSettings.DEFAULT.upkeep(Duration.ofDays(1), 8 << 10);
-    /** A misspelt provider would give one for each class of the book. */
+    /** A misspelt provider would otherwise cause a warning for each storage class. */
     private static final int MOST_WARNINGS = 5;
 
     private static final String AMOUNT = "[0-9]{1,6}([.][0-9]{1,6})?";
 
-    /** How the engine sends objects; all services are sent parts as S3 is. */
+    /** Returns the upload layout for a pack size, assuming S3's part sizes for every service. */
     static RemoteLayout layout(PackSize packs) {
         RemoteLayout alone = RemoteLayout.single(CloudStore.MULTIPART_THRESHOLD, CloudStore.PART_SIZE);
         return packs.objects() == 1
@@ -67,12 +65,11 @@ public record BillRequest(Map<String, String> targets, Optional<String> staying,
     }
 
     /**
-     * The terms of the bill.
+     * Resolves this request into the terms of an estimate.
      *
-     * @param books the prices that are known
-     * @param known places of the targets that are there
-     * @param already bytes in each of them
-     * @param layout in which objects come there
+     * @param known the price locations of existing targets
+     * @param already what each target stores now
+     * @param layout how objects are uploaded
      */
     public Terms terms(Instant from, PriceBooks books, Map<String, Place> known, Map<String, Stored> already,
             RemoteLayout layout) throws TierException {
@@ -90,7 +87,7 @@ public record BillRequest(Map<String, String> targets, Optional<String> staying,
         }
         Optional<Tariff> place = staying.isEmpty() || staying.get().matches(AMOUNT)
                 ? Optional.empty()
-                : Optional.of(tariff(all, "--staying " + staying.get(), staying.get()));
+                : Optional.of(tariff(all, "--local-cost " + staying.get(), staying.get()));
         List<String> currencies = Stream.concat(targets.keySet().stream().map(tariffs::get), place.stream())
                 .map(tariff -> tariff.book().currency()).distinct().toList();
         if (currencies.size() > 1) {
@@ -109,7 +106,7 @@ public record BillRequest(Map<String, String> targets, Optional<String> staying,
                 new Conditions(Optional.empty(), Map.of(), _ -> link(), Optional.of(USUAL_UPKEEP)), List.of());
     }
 
-    /** The places that providers offer, at this request's prices. */
+    /** Returns all providers' tariffs, with this request's overrides. */
     public List<Tariff> market(PriceBooks books) throws TierException {
         return (prices.isPresent() ? with(books, prices.get()) : books).all().stream()
                 .filter(tariff -> !tariff.place().provider().equals("own")).toList();
@@ -137,7 +134,7 @@ public record BillRequest(Map<String, String> targets, Optional<String> staying,
         return warnings;
     }
 
-    /** The price books with one more, as a file has it. */
+    /** Parses a price book and adds it to the given ones. */
     public static PriceBooks with(PriceBooks books, String text) throws TierException {
         return switch (books.with(text)) {
             case PriceBooks.Read.Accepted(PriceBooks more, _) -> more;

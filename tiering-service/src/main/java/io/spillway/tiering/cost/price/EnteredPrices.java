@@ -37,7 +37,7 @@ public record EnteredPrices(KeptTexts texts, TargetRecords targets, FormatLevels
         return ROWS.in(texts).find(target).map(row -> row.price.over(listed, target, row.day));
     }
 
-    /** Differs after any change. */
+    /** Returns a value that changes whenever a price does. */
     public String revision() {
         return texts.all(ROWS.prefix()).toString();
     }
@@ -54,7 +54,7 @@ public record EnteredPrices(KeptTexts texts, TargetRecords targets, FormatLevels
         ROWS.in(texts).put(target, new Dated(LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC).toString(), price));
     }
 
-    /** Returns whether the target had any. */
+    /** Deletes a target's entered prices, and returns whether it had any. */
     public boolean delete(String target) throws ObjectStoreException {
         boolean exists = ROWS.in(texts).contains(target);
         if (exists) {

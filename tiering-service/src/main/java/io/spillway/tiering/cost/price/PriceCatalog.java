@@ -34,7 +34,7 @@ public final class PriceCatalog implements TargetPrices {
     private final EnteredPrices entered;
     private final Optional<String> contract;
     private final Optional<String> disks;
-    /** Read when somebody asks first: most starts need none. */
+    /** Loaded lazily, because most runs never need prices. */
     private @Nullable PriceBooks books;
 
     /**
@@ -76,7 +76,7 @@ public final class PriceCatalog implements TargetPrices {
         return disks;
     }
 
-    /** Where the targets are, by name. Those of no provider that is known have prices under their own names, if somebody gave any. */
+    /** Returns each target's price location. A target without a known provider is priced under its own name. */
     public Map<String, Place> places() {
         Map<String, Place> places = new HashMap<>();
         for (TargetRecord target : targets.list()) {
@@ -118,19 +118,19 @@ public final class PriceCatalog implements TargetPrices {
         try {
             return Optional.ofNullable(tariffs().get(target));
         } catch (TierException _) {
-            // Told at the start, and whenever somebody asks for a bill.
+            // The error is reported at startup and with every estimate.
             return Optional.empty();
         }
     }
 
-    /** Whether what is there has to be restored before it is read. */
+    /** Whether the target's objects must be restored before they are read. */
     public boolean isArchive(String target) {
         // One target of a pair that can be read at once is enough.
         return TargetRecords.members(target).stream().allMatch(name -> targets.find(name)
                 .map(OpenTargets::shownClass).filter(ObjectStat::isArchive).isPresent());
     }
 
-    /** What a move to a target costs, if that is known. */
+    /** Returns the price of a move to the target, if it is known. */
     public Optional<MovePrice> move(String target) {
         return of(target).map(there -> new MovePrice(there, layout().in(target)));
     }

@@ -79,7 +79,7 @@ public record Promise(long version, Instant since, Optional<Instant> finish, Lis
         return moved.size();
     }
 
-    /** The totals after so many days, at least one. */
+    /** Returns the totals after the given number of days, which must be at least 1. */
     public Figures after(int days) {
         return new Figures(moved.get(days - 1), requests.get(days - 1), egress.get(days - 1),
                 cost.isEmpty() ? Optional.empty() : Optional.of(cost.get(days - 1)));

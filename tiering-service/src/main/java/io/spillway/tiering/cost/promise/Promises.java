@@ -43,8 +43,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores each applied policy's promise, and counts for twelve months what happens. Every node adds its own meters to its own row, and
- * the leader adds the storage. A kill loses up to a minute of counts.
+ * Stores each applied policy's forecast, called its promise, and tracks actual usage for twelve months. Each node adds
+ * its meters to its own row, and the leader adds storage. A crash loses up to a minute of counts.
  */
 public final class Promises implements AutoCloseable {
     private static final RowCodec<Promise> PROMISED = RowLayout.PROMISE
@@ -65,7 +65,7 @@ public final class Promises implements AutoCloseable {
     private final Meters meters;
     private final Clock clock;
     private final PeriodicTask task = PeriodicTask.of("policy-promises", EVERY, this::count);
-    /** By policy, the reading that its row includes. One without an entry begins at {@link #latest}. */
+    /** The last meter reading saved for each policy. A policy without one starts at {@link #latest}. */
     private final Map<String, Reading> booked = new HashMap<>();
     private Reading latest = new Reading(Map.of(), Map.of());
 
@@ -135,7 +135,10 @@ public final class Promises implements AutoCloseable {
         }
     }
 
-    /** Empty if the version in force was not applied from a plan here, or uses no target. */
+    /**
+     * Compares a policy's planned and actual figures. Returns empty if the active version was not applied from a plan
+     * here, or uses no target.
+     */
     public synchronized Optional<Comparison> compare(String policy) {
         return find(policy).map(promise -> {
             Actual actual = stored(policy, promise).plus(unbooked(policy, promise, read(), Map.of()));
@@ -150,7 +153,7 @@ public final class Promises implements AutoCloseable {
         });
     }
 
-    /** By policy; empty on a node that is not the leader. */
+    /** Compares every policy with its forecast; empty unless this node is the leader. */
     public Map<String, Comparison> compareAll() {
         Map<String, Comparison> all = new TreeMap<>();
         names().stream().filter(_ -> leads.getAsBoolean())
@@ -189,7 +192,7 @@ public final class Promises implements AutoCloseable {
         }
     }
 
-    /** Adds what has happened since the last time. */
+    /** Saves the usage since the last call. */
     public synchronized void count() {
         count(leads.getAsBoolean());
     }
@@ -222,7 +225,7 @@ public final class Promises implements AutoCloseable {
         }
     }
 
-    /** By target, the byte-days that no node has added; nothing until that is due. */
+    /** Returns each target's unrecorded byte-days; empty until the storage count is due. */
     private Map<String, Double> storage(String policy, Promise promise) {
         Duration passed = Duration.between(stored(policy, promise).storedUntil, now());
         Map<String, Double> byteDays = new HashMap<>();

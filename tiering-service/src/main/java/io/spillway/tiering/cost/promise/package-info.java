@@ -1,4 +1,4 @@
-/** What the plan of an applied policy promised, and what its targets have counted since. */
+/** Compares each applied policy's forecast with the actual usage of its targets. */
 @NullMarked
 package io.spillway.tiering.cost.promise;
 

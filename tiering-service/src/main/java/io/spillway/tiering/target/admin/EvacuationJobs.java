@@ -24,8 +24,8 @@ import io.spillway.tier.target.Targets.Evacuation;
 import io.spillway.tiering.TierException;
 
 /**
- * Evacuations as jobs. The order is a setting of the target, which format 24 stored too, and by which the leader of each metadata
- * group moves its own buckets. The job's row adds the progress, and outlasts the order.
+ * Presents evacuations as jobs. The evacuation itself is a target setting, as in format 24, by which each metadata
+ * group's leader moves its own buckets. The job's row adds progress, and outlives the setting.
  */
 public final class EvacuationJobs extends JobRunner<EvacuationJobs.Progress> {
     static final RowCodec<Progress> ROWS = RowLayout.EVACUATION.ofFields(
@@ -75,7 +75,7 @@ public final class EvacuationJobs extends JobRunner<EvacuationJobs.Progress> {
         return look;
     }
 
-    /** Removes the order. What has not moved stays where it is. */
+    /** Cancels the evacuation. Objects that have not moved stay where they are. */
     public void stop(String target) throws TierException, ObjectStoreException {
         Optional<Progress> job = find(target);
         evacuations.stop(target);
@@ -96,7 +96,8 @@ public final class EvacuationJobs extends JobRunner<EvacuationJobs.Progress> {
     }
 
     @Override
-    @SuppressWarnings("UnsynchronizedOverridesSynchronized") // Changing the order calls the target, which may hang.
+    // Changing the evacuation calls the target, which may hang.
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public Progress control(String id, JobAction action) throws JobRefusedException, ObjectStoreException {
         Progress job = stored(id);
         try {
@@ -141,7 +142,7 @@ public final class EvacuationJobs extends JobRunner<EvacuationJobs.Progress> {
         return rows;
     }
 
-    /** The order wins over the row, which a restore, a failover or an upgrade may have left behind. */
+    /** The target's setting overrides the row, which may be stale after a restore, failover or upgrade. */
     @Override
     protected Optional<String> row(String id) {
         Optional<String> text = super.row(id);

@@ -25,7 +25,7 @@ import io.spillway.tiering.TierException;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.status.ObjectHistory.Cost;
 
-/** Emptying a target into another one: what it takes, and how far it is. */
+/** Estimates, starts and tracks the evacuation of one target into another. */
 public record Evacuations(TargetAdministration targets, PolicyRegistry policies, Candidates candidates,
         RemoteObjects objects, TieringEngine engine) {
 
@@ -33,18 +33,18 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
     private static final int REASONS = 10;
 
     /**
-     * How a target stands.
+     * A target's evacuation status.
      *
-     * @param evacuation empty if it is not to be emptied
-     * @param left objects that have their bytes there, or one of their two copies
-     * @param archived what has to happen before they are read; empty if they are read at once
-     * @param cost of moving those to the other target; empty if nobody knows
-     * @param decrypts whether it is encrypted, and the other target is not
-     * @param policies in force that have a rule for it, which moves nothing there meanwhile
-     * @param waits why some or all of it does not move now, for people
-     * @param arriving objects that were on their way there when the evacuation began
-     * @param stranded the part of {@code left} that is in the histories of deleted buckets, and does not move
-     * @param shredded the part of {@code left} that can no longer be read
+     * @param evacuation empty if none is requested
+     * @param left the objects or mirrors still in the target
+     * @param archived the archive restores needed, if any
+     * @param cost the cost of moving the rest; empty if unknown
+     * @param decrypts whether the source is encrypted and the destination is not
+     * @param policies the active policies that name the target, and move nothing to it meanwhile
+     * @param waits the reasons for delays
+     * @param arriving objects still being uploaded to the target
+     * @param stranded the part of {@code left} in deleted buckets' histories, which does not move
+     * @param shredded the part of {@code left} whose key was destroyed
      */
     public record Look(String target, Optional<Evacuation> evacuation, Amount left, Optional<Archived> archived,
             Optional<Cost> cost, boolean decrypts, List<String> policies, List<String> waits, long arriving,
@@ -60,20 +60,20 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
     }
 
     /**
-     * Remote objects of an archive class.
+     * The archive restores that an evacuation needs.
      *
-     * @param restores as many as there are
-     * @param restoring how many the target is at
-     * @param hours that one takes at most; empty if nobody knows, like the next
-     * @param early at most what is still paid for those that were there for less than the least time
+     * @param restores their total number
+     * @param restoring the number in progress
+     * @param hours the maximum duration of one, if known
+     * @param early the maximum early deletion fee, if known
      */
     public record Archived(long restores, long restoring, Optional<Integer> hours, Optional<Cost> early) {}
 
     /**
-     * Counts what is in a target, and changes nothing.
+     * Counts a target's contents without changing anything.
      *
-     * @param to where it may go; the target that it does go to needs not be named
-     * @throws TierException if there is no such target, or the other one cannot take what it holds
+     * @param to a proposed destination; by default, that of the current evacuation
+     * @throws TierException if the target does not exist or the destination is unsuitable
      */
     public Look look(String target, Optional<String> to) throws TierException, ObjectStoreException {
         targets.require(target);
@@ -131,7 +131,7 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
         return count;
     }
 
-    /** Asks no target, since one may hang. */
+    /** Lists the reasons for delays without contacting a target, which might hang. */
     private List<String> waits(String from, String to, Optional<Archived> archived, long shredded,
             List<DeletedHistory> frozen) {
         List<String> waits = new ArrayList<>(frozen.stream().limit(REASONS).map(DeletedHistory::describe).toList());
@@ -189,7 +189,7 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
                 });
     }
 
-    /** Begins, goes on or pauses. Answers how it stands. */
+    /** Starts, resumes or pauses an evacuation, and returns its status. */
     public Look set(String target, Evacuation evacuation) throws TierException, ObjectStoreException {
         Look _ = look(target, Optional.of(evacuation.to()));
         targets.empty(target, Optional.of(evacuation));
@@ -199,7 +199,7 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
         return look(target, Optional.empty());
     }
 
-    /** Calls it off: what has not moved stays where it is. */
+    /** Cancels an evacuation. Objects that have not moved stay where they are. */
     public void stop(String target) throws TierException, ObjectStoreException {
 
         targets.empty(target, Optional.empty());

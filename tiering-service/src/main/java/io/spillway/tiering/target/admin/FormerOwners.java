@@ -62,7 +62,7 @@ record FormerOwners(Target target, ClusterId cluster, Candidates buckets, Direct
         return 0;
     }
 
-    /** What an operator should know after a takeover, which has succeeded whatever happens here. */
+    /** Returns warnings for the operator after a takeover. A failure here does not affect the takeover. */
     List<String> warnings(TargetKeys keys) {
         List<String> found = new ArrayList<>();
         try {

@@ -50,9 +50,9 @@ public final class KeyRotation {
     }
 
     /**
-     * What became of a change.
+     * The result of a key change.
      *
-     * @param left what could not be done, a sentence each; the next backup to that target does it
+     * @param left a message for each target that was not updated, which its next backup completes
      */
     public record Changed<T>(T made, List<String> left) {
         public Changed {
@@ -76,9 +76,9 @@ public final class KeyRotation {
     }
 
     /**
-     * Confirms the recovery key of now: a former one opens nothing any more.
+     * Confirms the current recovery key, and retires former ones.
      *
-     * @return empty if this is another one
+     * @return empty if the given key is not the current one
      */
     public synchronized Optional<Changed<PublicHalf>> confirm(PublicHalf half) throws IOException {
         return keys.confirm(half)
@@ -98,7 +98,7 @@ public final class KeyRotation {
         }
     }
 
-    /** Puts another master key in place of the one of now, which then opens nothing here any more. */
+    /** Replaces the master key. The old one no longer decrypts anything on this appliance. */
     public synchronized void renewMasterKey() throws IOException, TierException {
         if (!keys.damaged().isEmpty()) {
             throw new TierException("the master key was not renewed: the key files " + keys.damaged()

@@ -58,10 +58,12 @@ import io.spillway.tiering.target.TargetProviders;
 import io.spillway.tiering.target.TargetRateLimit;
 import io.spillway.tiering.target.TargetRequest;
 
-/** Adding and looking at targets. Two operators who add at once are told apart by the records and the owner's marker. */
+/**
+ * Adds, changes, describes and removes targets. The stored records and the owner marker resolve concurrent additions.
+ */
 public final class TargetAdministration {
     private static final String VERSIONS = "only S3 and B2 qualify: turn on the versioning of the S3 bucket, or leave out --layout native";
-    /** Its owner was asked for when the probe began, so the name comes soon or not at all. */
+    /** The owner lookup starts with the probe, so it finishes soon after it or not at all. */
     private static final Duration OWNER = Duration.ofSeconds(5);
 
     private final TargetRecords records;
@@ -89,34 +91,34 @@ public final class TargetAdministration {
     }
 
     /**
-     * A target for people.
+     * A target's description for display.
      *
-     * @param owner whose it was when somebody last looked
-     * @param pace how fast the appliance may use it; empty if nothing holds it back
-     * @param budget how the limits of its day and month stand
-     * @param rest why no move there begins now; empty if they may
-     * @param use empty if it was not used since the start
+     * @param owner its last known owner
+     * @param pace its rate limits, if any
+     * @param budget the usage of its daily and monthly budgets
+     * @param rest why new moves are paused, if they are
+     * @param use its usage since startup, if any
      * @param details how it is reached and verified, and warnings
      */
     public record Described(TargetRecord record, String shownClass, String where, String owner, Optional<String> pace,
             List<TargetBudget.Standing> budget, Optional<Targets.Rest> rest, Optional<OpenTargets.Use> use,
             List<String> details) {
-        /** Of what comes there from now on. */
+        /** Returns whether new objects are encrypted. */
         public Encryption encryption() {
             return TargetRequest.encryption(record.settings());
         }
 
-        /** {@code on} or {@code off}, of what comes there from now on. */
+        /** Returns the compression of new objects, {@code on} or {@code off}. */
         public String compression() {
             return record.settings().getOrDefault(TargetRequest.COMPRESSION, "on");
         }
 
-        /** The same of how objects stand there, as {@code --layout} has it. */
+        /** Returns the layout of new objects, as a value of {@code --layout}. */
         public String layout() {
             return TargetRequest.text(TargetRequest.layout(record.settings()));
         }
 
-        /** How much travels there together from now on. */
+        /** Returns the limits of new packs. */
         public PackSize packs() {
             return TargetRequest.packs(record.settings());
         }
@@ -126,12 +128,12 @@ public final class TargetAdministration {
             return TargetRequest.isReadOnly(record.settings());
         }
 
-        /** Whose lifecycle rules may move objects there; {@code *} stands for all accounts. */
+        /** Returns the accounts whose lifecycle rules may use the target; {@code *} means all. */
         public List<String> accounts() {
             return List.copyOf(TargetRequest.accounts(record.settings()));
         }
 
-        /** Says where everything in it goes, if it does. */
+        /** Describes the target's evacuation, if there is one. */
         public Optional<String> emptied() {
             return EvacuationSetting.of(record.settings()).map(evacuation -> "being emptied into " + evacuation.to()
                     + (evacuation.paused() ? ", paused" : ""));
@@ -145,7 +147,7 @@ public final class TargetAdministration {
      */
     public record Added(Described target, Optional<RecoveryKey> recoveryKey) {}
 
-    /** All targets, by name. */
+    /** Returns all targets, sorted by name. */
     public List<Described> list() {
         return records.list().stream().map(this::described).toList();
     }
@@ -155,11 +157,11 @@ public final class TargetAdministration {
     }
 
     /**
-     * Claims a place for this cluster and records it under a name, one at a time. The name of a known target may be
-     * given again: then what is given changes (credentials, class, endpoint), without a restart, and the rest stays as it was.
+     * Claims a location for this cluster and records it under a name. For an existing name, updates only the given
+     * settings, without a restart.
      *
-     * @throws TierException if the description is not legal, the place is another cluster's, cannot be reached, or is
-     *         set up so that data would be lost
+     * @throws TierException if the request is invalid, or the location is another cluster's, unreachable, or configured
+     *     to lose data
      */
     public synchronized Added add(TargetRequest wanted) throws TierException {
         Optional<TargetRecord> replica = records.find(wanted.name()).filter(TargetRequest::isIdle);
@@ -198,7 +200,7 @@ public final class TargetAdministration {
             // The provider has translated its own name of a class.
             use.requireFitClass(given.name(), place.get(TargetOptions.CLASS));
         }
-        // Before discovery, which writes to the place.
+        // Identify the location first, because discovery writes to it.
         String address = fingerprint(provider, request, place);
         String fingerprint = identify(provider, request, place, address);
         Optional<TargetRecord> known = known(request, fingerprint);
@@ -265,7 +267,7 @@ public final class TargetAdministration {
         }
     }
 
-    /** A place is marked as a target only when nothing speaks against it, so that a refusal leaves nothing behind. */
+    /** Validates before initialising the location, so that a rejected request leaves nothing behind. */
     private Map<String, String> settings(TargetProvider provider, TargetRequest request) throws TierException {
         Optional<TargetRecord> known = records.find(request.name());
         TargetOptions options = providers.options(request);
@@ -336,10 +338,10 @@ public final class TargetAdministration {
     }
 
     /**
-     * Changes how fast the appliance may use a target.
+     * Changes a target's rate limits and budget.
      *
-     * @param given bandwidth, its time zone, calls, and the budget; what is not given stays, and {@code none} lifts it
-     * @throws TierException if there is no such target, or it cannot be understood
+     * @param given the settings to change; {@code none} removes one
+     * @throws TierException if the target does not exist or a setting is invalid
      */
     public synchronized Described pace(String name, Map<String, String> given) throws TierException {
         Target _ = target(name);
@@ -352,10 +354,10 @@ public final class TargetAdministration {
     }
 
     /**
-     * Changes whose lifecycle rules may move objects to a target. What has begun to move arrives.
+     * Changes which accounts' lifecycle rules may use a target. Moves in progress complete.
      *
-     * @param more accounts that may from now on; {@code *} is all of them
-     * @param fewer that may no longer
+     * @param more the accounts to allow; {@code *} means all
+     * @param fewer the accounts to remove
      * @throws TierException if there is no such target or account
      */
     public synchronized Described accounts(String name, Collection<String> more, Collection<String> fewer)
@@ -371,7 +373,7 @@ public final class TargetAdministration {
         return described(put(record, settings));
     }
 
-    /** Those that were named before may be gone since. */
+    /** Only newly added accounts must exist, because earlier ones may have been deleted. */
     private String accounts(String target, Map<String, String> settings, Map<String, String> before)
             throws TierException {
         String checked = TargetRequest.checkedAccounts(settings);
@@ -400,9 +402,9 @@ public final class TargetAdministration {
     }
 
     /**
-     * Has everything that a target holds moved to another one, or calls that off.
+     * Sets or cancels a target's evacuation.
      *
-     * @throws TierException if there is no such target, or the other one cannot take it
+     * @throws TierException if the target does not exist or the destination is unusable
      */
     public synchronized void empty(String name, Optional<Evacuation> evacuation) throws TierException {
         require(name);
@@ -428,9 +430,9 @@ public final class TargetAdministration {
     }
 
     /**
-     * Asks no target.
+     * Validates an evacuation without contacting either target.
      *
-     * @throws TierException if one target cannot be emptied into the other
+     * @throws TierException if it is not allowed
      */
     synchronized void requireWay(String name, String to) throws TierException {
         require(to);
@@ -453,20 +455,20 @@ public final class TargetAdministration {
     }
 
     /**
-     * Takes a known target back from whoever has it now, who can then change nothing in it any more.
+     * Takes a known target over, and fences its current owner.
      *
-     * @throws TierException if there is no such target, or it does not let itself be claimed
+     * @throws TierException if the target does not exist or cannot be claimed
      */
     public synchronized Described takeOver(String name) throws TierException {
         require(name);
         TargetRecord record = records.find(name).orElseThrow();
         try {
-            // First, so that no destroyed key is written back.
+            // Shreds are completed first, so that no destroyed key is written back.
             open.keys(name).orElseThrow().completeShreds();
             TargetOwnership ownership = TargetOwnership.of(open.unfenced(name));
             Owner owner = ownership.takeOver(cluster.value());
             while (owner.epoch() <= record.ownerEpoch()) {
-                // Somebody had removed the marker, so the epochs began anew.
+                // The marker was deleted, so the epochs restarted from 1.
                 owner = ownership.takeOver(cluster.value());
             }
             List<String> warnings = new ArrayList<>();
@@ -518,7 +520,7 @@ public final class TargetAdministration {
         Optional<TargetKeys> twin = places.otherName(record.name(), record.settings(), target.store())
                 .flatMap(open::keys);
         if (twin.isPresent()) {
-            // A copy names its target, and may have been written for the name that goes.
+            // A key file names its target, and may carry the name that is being removed.
             twin.get().bringAll();
             return;
         }
@@ -542,16 +544,16 @@ public final class TargetAdministration {
         return keys.isShredded(object.key());
     }
 
-    /** What waits in a target for its removal. */
+    /** Returns the garbage that awaits deletion in a target. */
     public TargetReferences.Left left(String name) throws TierException, ObjectStoreException {
         require(name);
         return use.left(name);
     }
 
     /**
-     * Removes a target that is lost for good, and to which nothing points any more. What waits there for its removal stays there.
+     * Removes a permanently lost target that nothing references any more. Its uncollected garbage stays there.
      *
-     * @throws TierException as of {@link #remove(String)}
+     * @throws TierException as for {@link #remove(String)}
      */
     public synchronized void removeLost(String name) throws TierException, ObjectStoreException {
         TargetRecord _ = remove(name, use::pointing, () -> use.giveUp(name, open));
@@ -569,7 +571,7 @@ public final class TargetAdministration {
         require(name);
         requireNoneEmptiedInto(name);
         requireNone(name, uses);
-        // Whoever is interrupted can do it again as long as there is a record.
+        // Do this while the record exists, so that an interrupted removal can be repeated.
         rest.run();
         TargetRecord record = records.find(name).orElseThrow();
         records.remove(name);
@@ -592,10 +594,10 @@ public final class TargetAdministration {
     }
 
     /**
-     * Tries a target out, on an object of the probe's own, and asks whose it is. That has a thread of its own, since a target that hangs
-     * must not keep its probe from saying so.
+     * Probes a target and looks up its owner. The lookup has its own thread, so that a hung target cannot block the
+     * report.
      *
-     * @param told of each step as it ends
+     * @param told is notified as each step ends
      * @throws TierException if there is no such target
      */
     ProbeReport probe(String name, TargetProbe.Depth depth, Consumer<ProbeStep> told)
@@ -605,10 +607,10 @@ public final class TargetAdministration {
             try {
                 target.ownership().prove();
             } catch (CloudException _) {
-                // The report tells what is wrong, or the owner's name does.
+                // The probe's report or the displayed owner shows the problem.
             }
         });
-        // What waits for the target's pace would look like a target that hangs.
+        // The probe bypasses the rate limit, because throttling would look like a hang.
         TargetProbe probe = new TargetProbe(open.forProbe(name).orElseGet(target::store));
         ProbeReport report = open.findReadOnly(name).isPresent() ? probe.runReading(told) : probe.run(depth, told);
         boolean _ = owner.join(OWNER);
@@ -631,12 +633,12 @@ public final class TargetAdministration {
         return new TargetProbe(open.forProbe(name).orElseGet(target::store));
     }
 
-    /** Whether what is there may have to be restored before it is read. */
+    /** Whether the target's objects may need a restore before they are read. */
     boolean isArchive(String name) {
         return records.find(name).map(OpenTargets::shownClass).filter(ObjectStat::isArchive).isPresent();
     }
 
-    /** Whether what comes to a target now is encrypted. */
+    /** Whether new objects in the target are encrypted. */
     public boolean encrypts(String name) {
         return records.find(name).filter(record -> TargetRequest.encryption(record.settings()) == Encryption.ON)
                 .isPresent();
@@ -701,7 +703,7 @@ public final class TargetAdministration {
 
     private Owner ownerOfOthers(CloudStore store, Optional<TargetRecord> known) throws CloudException, TierException {
         Owner owner = TargetOwnership.of(store).owner().orElseThrow(() -> new TierException(
-                "it is no target of a Spillway node yet; add it at the primary site first, or leave out --read-only").forOption("read-only"));
+                "it is not a target of a Spillway node yet; add it at the primary site first, or leave out --read-only").forOption("read-only"));
         if (owner.cluster().equals(cluster.value())
                 && known.filter(record -> TargetRequest.isReadOnly(record.settings())).isEmpty()) {
             throw new TierException("it belongs to this site; leave out --read-only").forOption("read-only");

@@ -22,7 +22,7 @@ import io.spillway.tiering.target.OpenTargets;
 import io.spillway.tiering.target.TargetRequest;
 import io.spillway.tiering.target.admin.TargetAdministration.Described;
 
-/** What an operator can do when two copies of an appliance have used the same targets. */
+/** Resolves a split brain in which an appliance and its clone have written to the same targets. */
 public final class TargetForks {
     private final TargetRecords records;
     private final TargetAdministration administration;

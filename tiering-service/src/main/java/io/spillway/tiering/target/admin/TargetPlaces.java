@@ -50,7 +50,7 @@ record TargetPlaces(TargetRecords records, OpenTargets open, TargetReferences us
         if (owner.isEmpty()) {
             return there.identity().fingerprint();
         }
-        // Without a record too: a restore without the master key keeps the pointers.
+        // Pointers may exist without a target record, after a restore without the master key.
         List<RemoteObject> sample = use.sample(name);
         for (RemoteObject object : sample) {
             String fingerprint = TargetRecords.members(object.fingerprint())
@@ -102,7 +102,7 @@ record TargetPlaces(TargetRecords records, OpenTargets open, TargetReferences us
             throws TierException, CloudException {
         for (TargetRecord other : records.list()) {
             if (!other.name().equals(name) && TargetProviders.haveSameBucket(other.settings(), place)) {
-                // Before and after, since a backup may come between.
+                // Read the traits before and after, because a concurrent backup may change them.
                 List<String> before = traits(there);
                 List<String> theirs;
                 try {

@@ -19,9 +19,9 @@ import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.target.LineSpeeds;
 
-/** Probes of targets, in the background: whoever asked sees each step as it ends, also where a target hangs. */
+/** Runs target probes in the background, and shows each step as it ends, even if the target hangs. */
 public final class TargetProbes {
-    /** Whoever asked looks soon. */
+    /** Callers poll promptly, so few probes need to be kept. */
     private static final int REMEMBERED = 16;
 
     private final TargetAdministration targets;
@@ -43,9 +43,9 @@ public final class TargetProbes {
     }
 
     /**
-     * One that goes on, or is over.
+     * A running or finished probe.
      *
-     * @param steps those that have ended; more come until there is a report
+     * @param steps the steps that have ended so far
      */
     public record Probe(String id, String target, List<ProbeStep> steps, CompletableFuture<ProbeReport> report) {}
 
@@ -81,7 +81,7 @@ public final class TargetProbes {
                 report = measure(probe, line.get(), report);
             }
             if (report.usable()) {
-                // Moves that were paused need not wait for the next look.
+                // Paused moves resume now instead of at the next health check.
                 engine.lookAtTargets();
             } else {
                 engine.lookAtTargetsSoon();

@@ -37,12 +37,12 @@ import io.spillway.tiering.policy.PolicyRegistry;
 public record TargetReferences(PolicyRegistry policies, Candidates candidates, RemoteObjects remote,
         Transitions transitions, Garbage garbage, DirectoryStream stream) {
     private static final int PAGE = 1000;
-    /** One that is found is enough; a few may have been lost. */
+    /** Finding one sampled object identifies a target, but a few may have been lost. */
     private static final int SAMPLE = 8;
-    /** When all notes are due. */
+    /** Every garbage note is due by this instant. */
     private static final Instant EVER = Instant.ofEpochMilli(Long.MAX_VALUE);
 
-    /** What there is, with its count and what to do about it; empty if nothing needs the target. */
+    /** Describes everything that still needs the target, with counts and remedies. */
     List<String> of(String target) throws ObjectStoreException {
         List<String> uses = pointing(target, false);
         AtomicLong notes = new AtomicLong();
@@ -55,7 +55,7 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
         return uses;
     }
 
-    /** The same without what only waits there for its removal. */
+    /** Describes what still needs a lost target, ignoring garbage that awaits deletion. */
     List<String> pointing(String target) throws ObjectStoreException {
         return pointing(target, true);
     }
@@ -122,7 +122,7 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
         }
     }
 
-    /** Some of the remote objects that versions need in a target. */
+    /** Returns a sample of the remote objects that versions reference in a target. */
     List<RemoteObject> sample(String target) throws ObjectStoreException {
         List<RemoteObject> found = new ArrayList<>();
         for (Candidates.ContainerEntry container : KeptVersions.buckets(candidates)) {
@@ -136,7 +136,7 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
                     }
                 }
             } catch (ObjectStoreException.Damaged _) {
-                // Its salvage may need this very target.
+                // Skip a damaged bucket, because its salvage may need this very target.
             }
         }
         return found;
@@ -187,31 +187,28 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
     }
 
     /**
-     * What waits in a target for its removal.
+     * The garbage that awaits deletion in a target.
      *
-     * @param objects of the target, each of which may have the bytes of many of ours
+     * @param objects the number of remote objects, each of which may be a pack
      */
     public record Left(long objects, long bytes) {}
 
     Left left(String target) throws ObjectStoreException {
-        // As many as there are packs and large objects; versions that share one have a note each.
+        // The map has one entry per pack or large object, which several notes may share.
         Map<String, Long> lengths = new HashMap<>();
         eachNote(target, (_, note) -> {
             switch (note) {
                 case GarbageNote.RemoteBytes bytes -> lengths.put(bytes.remote().key(), bytes.remote().length());
                 case GarbageNote.DeadBytes dead -> lengths.put(dead.remote().key(), dead.remote().length());
                 case GarbageNote.RemoteAttempt _,GarbageNote.LocalChunks _,GarbageNote.ExpiredVersions _ -> {
-                    // Nobody knows whether anything stands there.
+                    // These notes name nothing that is known to be stored in the target.
                 }
             }
         });
         return new Left(lengths.size(), lengths.values().stream().mapToLong(Long::longValue).sum());
     }
 
-    /**
-     * Gives up what waits in a target that is lost, to which nothing points any more. Of an object that had a copy in another target
-     * too, that one is removed still.
-     */
+    /** Abandons the garbage in a lost, unreferenced target. Mirrors in other targets are still deleted. */
     void giveUp(String lost, Targets targets) throws ObjectStoreException {
         eachNote(lost, (container, note) -> {
             Optional<GarbageNote> other = otherCopy(note, lost, targets);
@@ -223,7 +220,7 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
         });
     }
 
-    /** The same note of the other copy alone, whatever it is called there after repairs. */
+    /** Returns a garbage note for only the surviving mirror, whatever generation repairs have given it. */
     private static Optional<GarbageNote> otherCopy(GarbageNote note, String lost, Targets targets) {
         return switch (note) {
             case GarbageNote.RemoteBytes bytes ->
@@ -247,7 +244,7 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
         void visit(ContainerRef container, GarbageNote note) throws ObjectStoreException;
     }
 
-    /** Also of buckets that are gone. */
+    /** Visits the target's garbage notes, including those of deleted buckets. */
     private void eachNote(String target, Visitor visitor) throws ObjectStoreException {
         List<ContainerRef> containers = garbage.containersWithGarbage(EVER, Optional.empty(), PAGE);
         while (!containers.isEmpty()) {

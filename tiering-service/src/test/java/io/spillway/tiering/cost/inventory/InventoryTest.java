@@ -109,8 +109,8 @@ class InventoryTest {
 
         assertThat(listed).extracting(Item::key).containsExactly("a");
         assertThat(left.unread()).isEqualTo(6);
-        assertThat(left.reasons()).hasSize(5).startsWith("list.csv, line 3: \"many\" is no size in bytes",
-                "list.csv, line 4: \"yesterday\" is no time, as in 2026-12-24T18:00:00Z",
+        assertThat(left.reasons()).hasSize(5).startsWith("list.csv, line 3: \"many\" is not a size in bytes",
+                "list.csv, line 4: \"yesterday\" is not a time such as 2026-12-24T18:00:00Z",
                 "list.csv, line 5: it has 1 column");
     }
 
@@ -120,7 +120,7 @@ class InventoryTest {
         refused("", "is empty");
         refused("{ \"fileFormat\": \"Parquet\" }", "have S3 make one in the format CSV");
         refused("{ \"fileSchema\": \"Key, Size, LastModifiedDate\", \"files\": [ { \"key\": \"x/y.csv\" } ] }",
-                "names x/y.csv, which is not there");
+                "names x/y.csv, which is missing");
         assertThatExceptionOfType(InventoryException.class).isThrownBy(() -> Inventory.read(folder.resolve("none"),
                 Hints.NONE, _ -> {})).withMessageContaining("there is no inventory");
     }

@@ -9,13 +9,13 @@ import java.util.function.Consumer;
 import io.spillway.cloud.api.CloudException;
 
 /**
- * The machines of one appliance in one region of a cloud. What belongs to a site carries its name as a tag there, so that nothing has
- * to be remembered here, and each call can be repeated after it broke.
+ * Manages one appliance's virtual machines in one cloud region. Resources are tagged with their site's name, so there
+ * is no local state and every call can be retried.
  */
 public interface RentedMachines extends AutoCloseable {
     /** A cloud that rents out machines. {@link java.util.ServiceLoader} finds it, and only commands that rent machines load it. */
     interface Cloud {
-        /** What {@code --provider} calls it. */
+        /** Returns the value of {@code --provider} that selects this cloud. */
         String name();
 
         /**
@@ -94,7 +94,7 @@ public interface RentedMachines extends AutoCloseable {
 
     Cost cost(Size size);
 
-    /** From where this machine's calls reach the cloud: an address and its prefix, as {@link Contents} wants it. */
+    /** Returns this host's address as the cloud sees it, in the CIDR form that {@link Contents} needs. */
     String clients() throws CloudException;
 
     /** The machine of a site, if there is one. */
@@ -108,21 +108,21 @@ public interface RentedMachines extends AutoCloseable {
      */
     Machine launch(String site, Size size, Contents contents, Consumer<String> progress) throws CloudException;
 
-    /** Lets these clients, and no longer those that were named before, reach the machine's port of S3. */
+    /** Replaces the CIDR range that may reach the machine's S3 port. */
     void admit(String site, int port, String clients) throws CloudException;
 
-    /** Removes the package and the order of a restore, which a machine needs only once. */
+    /** Deletes the staged package and restore arguments, which a machine needs only once. */
     void clean() throws CloudException;
 
     void start(Machine machine) throws CloudException;
 
-    /** Stops the machine. Its disk stays, and costs. */
+    /** Stops the machine. Its disk is kept and still billed. */
     void stop(Machine machine) throws CloudException;
 
     /** Removes the machine of a site, its disk and all that was made for it. Returns when they are gone; without any, at once. */
     void terminate(String site) throws CloudException;
 
-    /** What the machine has said of its installation; empty until the cloud hands that out. */
+    /** Returns the machine's installation output; empty until the cloud provides it. */
     String said(Machine machine) throws CloudException;
 
     @Override

@@ -1,4 +1,4 @@
-/** The port to a cloud that rents out machines, of which one can be the second site. */
+/** The interface to cloud providers whose virtual machines can host a second site. */
 @NullMarked
 package io.spillway.cloud.api.machine;
 

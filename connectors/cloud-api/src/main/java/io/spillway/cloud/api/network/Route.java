@@ -22,14 +22,14 @@ public sealed interface Route {
 
     /** Through an HTTP proxy, which tunnels TLS with CONNECT. */
     record Proxied(String host, int port, Optional<Login> login) implements Route {
-        /** Without the login. */
+        /** Returns the proxy's URL without its credentials. */
         @Override
         public String toString() {
             return "http://" + host + ":" + port;
         }
     }
 
-    /** For the proxy's Basic authentication. */
+    /** Holds the credentials for the proxy's Basic authentication. */
     record Login(String user, String password) {
         @Override
         public String toString() {

@@ -11,11 +11,14 @@ import io.spillway.cloud.api.CloudStore.PutCondition;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 
-/** A marker on a target that decides conditions: the first put wins, and a take-over names what it replaces. */
+/** The owner marker on a target with conditional writes. The first put wins, and a takeover is a compare-and-swap. */
 record ConditionalMarker(CloudStore store) implements OwnerMarker {
     private static final CloudRef NEWEST = CloudRef.newest(TargetOwnership.MARKER);
 
-    /** A locked marker counts even under a delete marker or foreign bytes, which whoever has the credentials can put over it. */
+    /**
+     * Falls back to a locked marker that is hidden by a delete marker or foreign data, which anyone with the
+     * credentials can write.
+     */
     @Override
     public Optional<Owner> read() throws CloudException {
         try {
@@ -26,7 +29,7 @@ record ConditionalMarker(CloudStore store) implements OwnerMarker {
         }
     }
 
-    /** The owner itself has to notice that its marker was tampered with. */
+    /** Reads only the newest version, so that the owner notices tampering. */
     @Override
     public Optional<Owner> read(Owner expected) throws CloudException {
         return newest();
@@ -47,7 +50,7 @@ record ConditionalMarker(CloudStore store) implements OwnerMarker {
             store.put(TargetOwnership.MARKER, new BytesSource(wanted.encode()), condition, new InMemoryUploadJournal());
             return wanted;
         } catch (CloudException.PreconditionFailed | CloudException.OutcomeUnknown e) {
-            // A rival was faster, or no answer came: what stands there tells.
+            // Another cluster won or the response was lost, so the stored marker decides.
             return newest().orElseThrow(() -> e);
         }
     }

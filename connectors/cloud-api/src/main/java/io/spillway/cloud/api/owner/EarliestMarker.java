@@ -13,9 +13,9 @@ import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 
 /**
- * A marker on a target that only keeps versions. Everyone writes and then looks at all versions: the highest epoch
- * wins, and within it the earliest write. A later writer sees the earlier one, since it looks after it has written;
- * so at most one of them takes itself for the owner.
+ * The owner marker on a versioned target without conditional writes. Each claimant writes and then lists all versions:
+ * the highest epoch wins, and within it the earliest write. A later writer always sees the earlier one, so at most one
+ * considers itself the owner.
  */
 record EarliestMarker(CloudStore store) implements OwnerMarker {
     private static final int PAGE = 1000;
@@ -37,9 +37,8 @@ record EarliestMarker(CloudStore store) implements OwnerMarker {
     }
 
     /**
-     * One read instead of a listing and a read: who was once found to be the owner still is while its own marker is the
-     * newest, for a take-over would be newer. It is the deed of an operator, long after the claim; a write of the claim that
-     * was on its way for so long would hide it.
+     * Skips the listing while the known owner's marker is the newest version, because a takeover would be newer. This
+     * assumes that no write of the original claim is delayed until after an operator's takeover.
      */
     @Override
     public Optional<Owner> read(Owner expected) throws CloudException {
@@ -47,12 +46,12 @@ record EarliestMarker(CloudStore store) implements OwnerMarker {
             Owner newest = OwnerMarker.decode(store, CloudRef.newest(TargetOwnership.MARKER));
             return newest.equals(expected) ? Optional.of(newest) : read();
         } catch (CloudException.NotFound _) {
-            // Gone, or hidden by somebody; all versions tell.
+            // The marker was deleted or hidden, so check all versions.
             return read();
         }
     }
 
-    /** Newest come first, so of equal epochs the one seen last is the earliest. */
+    /** Versions are listed newest first, so among equal epochs the last one seen wins. */
     private Optional<Owner> better(Optional<Owner> best, Listing.Item item) throws CloudException {
         return switch (item) {
             case Listing.Stored stored when stored.key().equals(TargetOwnership.MARKER) -> {

@@ -31,9 +31,9 @@ record ExclusiveMarker(CloudStore store) implements OwnerMarker {
     private static final CloudKey CLAIMS = new CloudKey(TargetOwnership.MARKER + "-claims");
     /** A claim that is older by the target's own clock was left by a process that died. */
     private static final Duration ABANDONED = Duration.ofMinutes(10);
-    /** A claim's holder gives up well before its rivals take it for abandoned. */
+    /** A claimant gives up well before others consider its claim abandoned. */
     private static final Duration HELD_AT_MOST = Duration.ofMinutes(2);
-    /** The random waits between them double, and add up to a few seconds. */
+    /** The jittered backoffs between these attempts add up to a few seconds. */
     private static final int ATTEMPTS = 8;
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(10), 1);
     private static final int PAGE = 1000;
@@ -56,7 +56,7 @@ record ExclusiveMarker(CloudStore store) implements OwnerMarker {
                 + ", or died while it did; try again in " + ABANDONED.toMinutes() + " minutes", ABANDONED);
     }
 
-    /** Empty if there was a rival. */
+    /** Returns the resulting owner; empty if another claim was present or ours took too long. */
     private Optional<Owner> tryAlone(Owner wanted, Optional<Owner> found) throws CloudException, IOException {
         long begun = System.nanoTime();
         StoredObject claim = put(CLAIMS.child(UUID.randomUUID().toString()), wanted);
@@ -86,7 +86,7 @@ record ExclusiveMarker(CloudStore store) implements OwnerMarker {
         }
     }
 
-    /** @param abandoned gets the claims that are to be removed */
+    /** @param abandoned receives the expired claims, which the caller deletes */
     private boolean isAlone(StoredObject claim, List<ExactRef> abandoned) throws CloudException {
         List<Listing.Stored> claims = store.list(CLAIMS + "/", ListCursor.START, PAGE - 1).items().stream()
                 .filter(Listing.Stored.class::isInstance).map(Listing.Stored.class::cast).toList();

@@ -28,7 +28,7 @@ public record Owner(UUID cluster, long epoch) {
                 .getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Empty if these are not the bytes of a marker that this version can read. */
+    /** Decodes an owner marker, or returns empty if this version cannot read it. */
     static Optional<Owner> decode(byte[] bytes) {
         List<String> lines = new String(bytes, StandardCharsets.UTF_8).lines().toList();
         if (lines.size() != LINES || !lines.get(0).equals(FORMAT + FORMAT_VERSION)

@@ -15,19 +15,19 @@ import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.TargetCapabilities;
 
-/** The marker object: reading it, and writing it so that of rivals one wins. */
+/** Reads and writes a target's owner marker, so that only one of several concurrent claimants wins. */
 sealed interface OwnerMarker permits ConditionalMarker, EarliestMarker, ExclusiveMarker {
-    /** A marker has under 100 bytes; what is far longer is none. */
+    /** A valid marker has under 100 bytes, so longer objects need not be read in full. */
     int MOST_BYTES = 4096;
 
     Optional<Owner> read() throws CloudException;
 
-    /** Who owns the target, asked by one who was found to be its owner before; cheaper where nothing has changed. */
+    /** Reads the owner, more cheaply if it is still the expected one. */
     default Optional<Owner> read(Owner expected) throws CloudException {
         return read();
     }
 
-    /** Tries to put an owner in the place of what was read, and answers who holds the target then. */
+    /** Tries to replace the owner that was found, and returns the actual owner afterwards. */
     Owner write(Owner wanted, Optional<Owner> found) throws CloudException, IOException;
 
     static Owner decode(CloudReader store, CloudRef ref) throws CloudException {
@@ -40,7 +40,7 @@ sealed interface OwnerMarker permits ConditionalMarker, EarliestMarker, Exclusiv
             return Owner.decode(Arrays.copyOf(bytes.array(), bytes.position()))
                     .orElseThrow(() -> new CloudException.Refused("reading the owner of the target",
                             "\"" + ref.key()
-                                    + "\" is no marker that this version of Spillway can read; a newer one may have written it"));
+                                    + "\" is not a marker that this version of Spillway can read; a newer one may have written it"));
         }
     }
 

@@ -11,12 +11,12 @@ import io.spillway.cloud.api.CloudStore.PutCondition;
 import io.spillway.cloud.api.TargetCapabilities;
 
 /**
- * Claims a target's prefix for one cluster. Of any number of clusters that claim at once exactly one gets it; the
- * others are {@link CloudException.Refused} with the owner's name. A target that decides conditions decides this too;
- * one that keeps versions is written first and then asked who was earliest; on one that does neither, rivals see each other's claims.
+ * Claims a target's prefix for one cluster. Exactly one concurrent claimant wins; the others get
+ * {@link CloudException.Refused}, naming the owner. The protocol uses conditional writes if available, otherwise
+ * version order, and otherwise claim objects as a lock.
  */
 public final class TargetOwnership {
-    /** Sorts apart from everything that a cluster stores under its own id. */
+    /** The owner marker's key, which lies outside every cluster's own prefix. */
     public static final CloudKey MARKER = new CloudKey("spillway-owner");
 
     private final CloudStore store;
@@ -27,7 +27,7 @@ public final class TargetOwnership {
         this.marker = marker;
     }
 
-    /** Looks how the target can be claimed. */
+    /** Chooses the claim protocol from the target's capabilities. */
     public static TargetOwnership of(CloudStore store) throws CloudException {
         TargetCapabilities can = store.capabilities();
         if (can.supports(PutCondition.Kind.IF_ABSENT) && can.supports(PutCondition.Kind.IF_VERSION)) {
@@ -39,12 +39,12 @@ public final class TargetOwnership {
         };
     }
 
-    /** The owner of now; empty if nobody has claimed the target. */
+    /** Returns the current owner; empty if the target is unclaimed. */
     public Optional<Owner> owner() throws CloudException {
         return marker.read();
     }
 
-    /** Makes the cluster the owner of a free target, or finds that it is; the answer has the epoch that holds. */
+    /** Claims an unowned target, or confirms that the cluster owns it. Returns the owner with its current epoch. */
     public Owner claim(UUID cluster) throws CloudException, IOException {
         Optional<Owner> found = marker.read();
         Owner owner = found.isPresent() ? found.get() : marker.write(new Owner(cluster, 1), found);

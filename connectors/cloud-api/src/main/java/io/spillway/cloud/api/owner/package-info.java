@@ -1,6 +1,6 @@
 /**
- * Whose a target is: a marker object under its prefix names one cluster and an epoch. Works over the port alone, so it
- * is the same for every kind of target. Who may take a target over, and when, is decided by an operator and not here.
+ * Target ownership: a marker object under the prefix names one cluster and an epoch. It works the same for every kind
+ * of target. An operator decides on takeovers.
  */
 @NullMarked
 package io.spillway.cloud.api.owner;

@@ -16,21 +16,21 @@ import io.spillway.cloud.api.StoredSource;
 import io.spillway.line.BulkInput;
 
 /**
- * One whole object out of two damaged copies. Where they differ, one of them is right, and the CRC-32C of the whole tells which: what a
- * difference changes in it is the same whatever the other bytes are, so that no choice has to be read again to be tried.
+ * Reconstructs an object from two corrupt mirrors. Where they differ, the expected CRC-32C selects the correct one. CRC
+ * is linear, so every combination can be tested without rereading.
  *
- * @param stretches that come from the second copy, in their order; all else comes from the first
+ * @param stretches the ordered ranges to read from the second mirror; the rest comes from the first
  */
 record MendedSource(StoredSource first, StoredSource second, List<Stretch> stretches) implements CloudSource {
-    /** Disks lose whole sectors. */
+    /** Mirrors are compared by sector, because disks lose whole sectors. */
     private static final int GRAIN = 4096;
-    /** There are twice as many choices with each, and a wrong one must not have the right checksum by chance. */
+    /** Each difference doubles the combinations, and with them the chance of a false checksum match. */
     private static final int MOST = 8;
     private static final byte[] NOTHING = new byte[GRAIN];
 
     record Stretch(long from, long to) {}
 
-    /** Grains side by side in which the copies differ. */
+    /** A run of adjacent sectors in which the mirrors differ. */
     private static final class Difference {
         private final long from;
         private long to;
@@ -47,13 +47,13 @@ record MendedSource(StoredSource first, StoredSource second, List<Stretch> stret
             unchanged.update(NOTHING, 0, length);
         }
 
-        /** What it changes in the checksum of the whole. */
+        /** Returns the XOR that this difference contributes to the object's checksum. */
         int effect() {
             return value(changed) ^ value(unchanged);
         }
     }
 
-    /** Reads both copies. Empty if they are damaged in the same place, side by side, or in too many places. */
+    /** Compares both mirrors. Returns empty if their damage overlaps, is adjacent, or is in too many places. */
     static Optional<MendedSource> of(StoredSource first, StoredSource second) throws IOException {
         RunningChecksum whole = RunningChecksum.of(Checksum.Algorithm.CRC32C);
         List<Difference> differences = new ArrayList<>();
@@ -97,7 +97,7 @@ record MendedSource(StoredSource first, StoredSource second, List<Stretch> stret
         return ByteBuffer.wrap(spent.digest()).getInt();
     }
 
-    /** Those differences that together make up for what is wrong with the first copy's checksum. */
+    /** Finds the differences that together cancel the first mirror's checksum error. */
     private static Optional<List<Stretch>> choice(List<Difference> differences, int wrong) {
         int[] effects = differences.stream().mapToInt(Difference::effect).toArray();
         for (int choice = 0; choice < 1 << effects.length; choice++) {

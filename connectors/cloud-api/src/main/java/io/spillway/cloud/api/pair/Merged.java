@@ -12,7 +12,7 @@ import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudReader;
 import io.spillway.cloud.api.Listing.ListCursor;
 
-/** Listings of several targets, key by key. Of each key only the first item of each target is seen. */
+/** Merges the listings of several targets in key order, keeping only each target's first item per key. */
 final class Merged<T> {
     private final Function<T, CloudKey> key;
     private final List<Pages> targets;
@@ -26,7 +26,7 @@ final class Merged<T> {
 
     Merged(List<CloudReader> targets, ListCursor after, Source<T> source, Function<T, CloudKey> key) {
         this.key = key;
-        // Whoever sees one item of a key goes on behind all of them.
+        // Only one item per key is returned, so resume after the whole key.
         ListCursor start = after instanceof ListCursor.AfterItem(CloudKey last, String _)
                 ? new ListCursor.AfterKey(last)
                 : after;
@@ -73,7 +73,7 @@ final class Merged<T> {
         return least;
     }
 
-    /** What each target has under the next key. */
+    /** Consumes the next key, and returns each target's item for it. */
     List<Optional<T>> take() throws CloudException {
         CloudKey next = at().orElseThrow();
         List<Optional<T>> same = new ArrayList<>();

@@ -15,11 +15,11 @@ import io.spillway.cloud.api.StoredObject;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Names one object of a pair: by its length, and by each member's own name and digest of it, as in
- * {@code 239+t:9f0c:crc32c:01234567+v:4_z27:sha1/100000000:...}. The digest finds the object again where a repair has
- * written it anew, which gave it another name there.
+ * Identifies an object of a pair by its length and each mirror's generation and checksum, as in
+ * {@code 239+t:9f0c:crc32c:01234567+v:4_z27:sha1/100000000:...}. The checksum identifies a mirror after a repair has
+ * changed its generation.
  *
- * @param halves of the first member and the second; empty for one that has no such object
+ * @param halves the first and second member's mirror; empty where one is missing
  */
 public record PairTag(long length, List<Optional<Half>> halves) {
     private static final String NONE = "-";
@@ -27,9 +27,9 @@ public record PairTag(long length, List<Optional<Half>> halves) {
             .compile("([vt]):([^:]+):(?:-|([a-z0-9]+)(?:/([1-9]\\d{0,17}))?:([0-9a-f]+))");
 
     /**
-     * A member's copy.
+     * Identifies one member's mirror.
      *
-     * @param evidence empty only for what somebody else has put there
+     * @param evidence its checksum; empty only for an object that another program wrote
      */
     public record Half(Generation.Exact generation, Optional<Checksum> evidence) {
         static Half of(StoredObject stored) {
@@ -56,7 +56,7 @@ public record PairTag(long length, List<Optional<Half>> halves) {
                     } + ":" + digest.hex()).orElse(NONE);
         }
 
-        /** Without a plus or a colon, which have a meaning here. */
+        /** Escapes an ID, because plus and colon are the tag's separators. */
         private static String encoded(String id) {
             return URLEncoder.encode(id, UTF_8).replace("+", "%20");
         }
@@ -82,7 +82,7 @@ public record PairTag(long length, List<Optional<Half>> halves) {
         halves = List.copyOf(halves);
     }
 
-    /** Reads the name of a generation; empty if no pair has given it. */
+    /** Parses a generation; empty if it is not a pair's tag. */
     public static Optional<PairTag> of(Generation generation) {
         String text = switch (generation) {
             case Generation.Newest _ -> "";
@@ -103,7 +103,7 @@ public record PairTag(long length, List<Optional<Half>> halves) {
         return text.equals(NONE) ? Optional.empty() : Optional.of(Half.parse(text));
     }
 
-    /** The digest that the pair vouches for: the one that tells most, which is that of all the bytes. */
+    /** Returns the pair's checksum, preferring a CRC-32C because that covers the whole object. */
     Optional<Checksum> evidence() {
         List<Checksum> known = halves.stream().flatMap(Optional::stream).flatMap(half -> half.evidence().stream())
                 .toList();

@@ -37,14 +37,13 @@ import io.spillway.cloud.api.pair.PairTag.Half;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two targets as one. Each object stands in both, with the same bytes under the same key. It is there when both have it, and
- * gone when neither has: what stands in one alone is seen by a listing only, so that it can be removed. Versions are not
- * seen, and equal bytes under one key are one object, whichever write brought them.
+ * Mirrors each object to two targets under the same key. An object exists when both have it; a lone mirror appears only
+ * in listings, so that it can be deleted. Versions are hidden, and equal bytes under one key count as one object.
  */
 public final class PairedCloudStore extends ForwardingCloudReader implements CloudStore {
     private final List<CloudStore> members;
     private final PairedReader reader;
-    /** Asked once, since it is a call to each. */
+    /** Cached, because it costs a call to each member. */
     private volatile @Nullable TargetCapabilities capabilities;
 
     public PairedCloudStore(CloudStore first, CloudStore second) {
@@ -54,7 +53,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         this.reader = reader;
     }
 
-    /** Reads the pair, and can tell of copies that it finds damaged. */
+    /** Returns the pair's reader, which can report damaged mirrors. */
     public PairedReader reader() {
         return reader;
     }
@@ -78,7 +77,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
     private static TargetCapabilities both(TargetCapabilities first, TargetCapabilities second) {
         Set<PutCondition.Kind> conditions = EnumSet.copyOf(first.conditions());
         conditions.retainAll(second.conditions());
-        // One might be replaced, and the other not any more.
+        // A compare-and-swap could succeed on one member and fail on the other.
         conditions.remove(PutCondition.Kind.IF_VERSION);
         boolean again = first.evidence().stat() == StatEvidence.READ_AGAIN
                 || second.evidence().stat() == StatEvidence.READ_AGAIN;
@@ -92,7 +91,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
                 first.locks() == Locks.NONE ? second.locks() : first.locks());
     }
 
-    /** As {@link PairTag#evidence} chooses. */
+    /** Must make the same choice as {@link PairTag#evidence}. */
     private static Checksum.Algorithm stronger(Checksum.Algorithm first, Checksum.Algorithm second) {
         return second == Checksum.Algorithm.CRC32C ? second : first;
     }
@@ -105,8 +104,8 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
     }
 
     /**
-     * One after the other: several objects go at once anyway. If the second fails, what the first has stays, and nobody sees
-     * it. A put that goes on with an upload sends that one nothing again.
+     * Writes the mirrors sequentially, since objects already upload concurrently. If the second write fails, the first
+     * mirror stays invisible, and a resumed put reuses it.
      */
     @Override
     public StoredObject put(CloudKey key, CloudSource source, PutCondition condition, UploadJournal journal)
@@ -166,7 +165,9 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
                 .map(UploadListing.Open::upload).filter(upload -> upload.key().equals(key)).toList();
     }
 
-    /** What one member sees of the pair's journal, which tells only that uploads of the key are open. Each is found by asking. */
+    /**
+     * One member's view of the pair's journal. That records only that uploads are open; their IDs are found by listing.
+     */
     private static final class MemberJournal implements UploadJournal {
         private final CloudKey key;
         private final UploadJournal journal;
@@ -195,14 +196,14 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
             return open;
         }
 
-        /** The pair's own is cleared when both have the object. */
+        /** Leaves the pair's journal, which is cleared when both members have the object. */
         @Override
         public void clear() {
             open = Optional.empty();
             cleared = true;
         }
 
-        /** The member has given its upload up, so that nobody can go on with it. */
+        /** Clears the pair's journal if the member abandoned its upload, which then cannot be resumed. */
         void failed() throws IOException {
             if (cleared) {
                 journal.clear();
@@ -222,7 +223,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         return removals;
     }
 
-    /** Done when both say so; whatever is left of it then goes with the next call. */
+    /** Succeeds only if both members do. A retry deletes what remains. */
     private Removal delete(ExactRef ref) throws CloudException {
         if (ref.generation() instanceof Generation.Version) {
             return new Removal.Failed(ref, new CloudException.Refused("removing \"" + ref.key() + "\"",
@@ -247,7 +248,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         return result;
     }
 
-    /** Removes a member's copy, and every other that a repair or an old backup's pointer has left of it. */
+    /** Deletes a member's mirror, and identical generations left by a repair or an old backup's pointer. */
     private static Optional<CloudException> delete(CloudStore member, CloudKey key, long length, Half half) {
         try {
             boolean versions = member.capabilities().versions() == Versions.KEPT
@@ -296,7 +297,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         }
     }
 
-    /** A member's copy, as it stands there now. */
+    /** A member's mirror with its current restore state. */
     private record Copy(CloudStore member, ExactRef ref, Readable readable) {
         int nearness() {
             return switch (readable) {
@@ -308,10 +309,10 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         }
     }
 
-    /** The copies that there are, first the one that is read sooner. Fails only if both members do. */
+    /** Returns the existing mirrors, the soonest readable first. Fails only if both members do. */
     private List<Copy> copies(ExactRef ref) throws CloudException {
         PairTag tag = PairTag.of(ref.generation())
-                .orElseThrow(() -> new CloudException.NotFound("\"" + ref.key() + "\" is no object of a pair"));
+                .orElseThrow(() -> new CloudException.NotFound("\"" + ref.key() + "\" is not an object of a pair"));
         List<Copy> copies = new ArrayList<>();
         CloudException failure = new CloudException.NotFound("\"" + ref.key() + "\" is in neither target of the pair");
         for (int i = 0; i < members.size(); i++) {
@@ -334,13 +335,13 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         return copies;
     }
 
-    /** As far as the copy that is read sooner. */
+    /** Returns the state of the mirror that is readable soonest. */
     @Override
     public Readable readable(ExactRef ref) throws CloudException {
         return copies(ref).getFirst().readable();
     }
 
-    /** One copy is enough to be read. If a member refuses, the other one is asked. */
+    /** Restores one mirror, trying the other member if the first refuses. */
     @Override
     public void restore(ExactRef ref, int days, Speed speed) throws CloudException {
         CloudException failure = null;
@@ -359,34 +360,34 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         }
     }
 
-    /** Opens the bytes of a copy as they should stand in a target. */
+    /** Opens a mirror's stored bytes as the source of a repair. */
     @FunctionalInterface
     public interface Opening {
         CloudSource open(CloudReader target, CloudRef object, long length, String crc32c) throws CloudException;
     }
 
-    /** What whole bytes are made of when no copy is whole. */
+    /** Reconstructs the object when neither mirror is intact. */
     private interface Mending {
         CloudSource source(PairTag tag) throws CloudException, IOException;
     }
 
     /**
-     * Reads both copies of an object. If one is missing or damaged, it is written anew from the other. If both are damaged, but in
-     * different places, both are written anew. Other bytes with the same CRC-32C are not found out.
+     * Reads both mirrors, and rewrites a missing or corrupt one from the other. If both are corrupt in different
+     * places, both are rewritten. Corruption that preserves the CRC-32C goes undetected.
      *
-     * @param crc32c of the object's bytes as they stand there
-     * @return whether any had to be written
-     * @throws CloudException.Archived if the good copy has to be restored first
-     * @throws CloudException if nothing whole can be made of the copies, or one of the targets does not answer
+     * @param crc32c the checksum of the stored bytes
+     * @return whether a mirror was rewritten
+     * @throws CloudException.Archived if the intact mirror must be restored first
+     * @throws CloudException if the object is unrecoverable or a target is unavailable
      */
     public boolean repair(ExactRef ref, String crc32c) throws CloudException, IOException {
         return repair(ref, crc32c, StoredSource::new, tag -> mended(ref.key(), tag, crc32c));
     }
 
     /**
-     * The same for bytes that prove themselves, so that forged ones are never taken for good.
+     * Repairs an object with authenticated encryption, so that forged bytes are never accepted.
      *
-     * @param authentic gives only bytes that were once written, and of a pair those of either copy
+     * @param authentic returns only authenticated bytes, from either mirror if given a pair
      */
     public boolean repair(ExactRef ref, String crc32c, Opening authentic) throws CloudException, IOException {
         return repair(ref, crc32c, authentic, tag -> authentic.open(reader, ref.ref(), tag.length(), crc32c));
@@ -395,7 +396,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
     private boolean repair(ExactRef ref, String crc32c, Opening opening, Mending mending)
             throws CloudException, IOException {
         PairTag tag = PairTag.of(ref.generation())
-                .orElseThrow(() -> new CloudException.NotFound("\"" + ref.key() + "\" is no object of a pair"));
+                .orElseThrow(() -> new CloudException.NotFound("\"" + ref.key() + "\" is not an object of a pair"));
         Optional<StoredObject> first = whole(0, ref.key(), tag, crc32c, opening);
         Optional<StoredObject> second = whole(1, ref.key(), tag, crc32c, opening);
         if (first.isPresent() && second.isPresent()) {
@@ -451,7 +452,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         return new CloudException.Corrupt("\"" + key + "\" is missing or damaged in both targets of the pair");
     }
 
-    /** A copy that has all its bytes; of one that has to be restored before it is read, its digest has to do. */
+    /** Returns a member's mirror if it is intact. An archived mirror is judged by its stored checksum. */
     private Optional<StoredObject> whole(int index, CloudKey key, PairTag tag, String crc32c, Opening opening)
             throws CloudException, IOException {
         Optional<Half> half = tag.halves().get(index);
@@ -484,7 +485,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
             try {
                 return broken.put(key, copy, PutCondition.ALWAYS, upload);
             } catch (CloudException.Archived _) {
-                // The damaged copy is in an archive that takes no overwrite.
+                // The corrupt mirror is archived and cannot be overwritten.
                 if (broken.delete(List.of(broken.recorded(CloudRef.newest(key)).ref()))
                         .getFirst() instanceof Removal.Failed failed) {
                     throw failed.reason();

@@ -30,30 +30,33 @@ import io.spillway.line.timeout.CallTimeout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads objects that stand in two targets. A read asks the one that has answered faster, and goes on with the other where it
- * was when the first one fails or is silent for five seconds. {@code stat} asks both targets.
+ * Reads objects that are mirrored in two targets. A read uses the faster one, and fails over at the same offset after
+ * an error or five seconds of silence. {@code stat} queries both.
  */
 public final class PairedReader implements CloudReader {
-    /** The only upload id that a pair has: under its key, the members know theirs. */
+    /** The placeholder ID of every upload to a pair. The members' real IDs are found by key. */
     static final String UPLOAD = "both";
 
-    /** A target that works answers sooner, also from far away. To err costs one more request. */
+    /** Even a distant target responds sooner, and a needless failover costs only one request. */
     private static final Duration SILENT = Duration.ofSeconds(5);
 
     private final List<Member> members;
     private final Damage damage;
 
-    /** Hears of objects that a member lacks, or has with other bytes, while their readers go on with the other copy. */
+    /** Is notified when a read finds a mirror missing or corrupt. */
     public interface Damage {
         /** @param member 0 for the first, 1 for the second */
         void found(int member, CloudKey key);
     }
 
-    /** How long a member takes to begin an answer. All readers of a pair learn it together. */
+    /** Tracks a member's latency and outages, for all readers of the pair. */
     private static final class Distance {
-        /** One that was away is asked last for so long: each question may take as long as its time-outs. */
+        /** A failed member is tried last for this long, because each request to it may time out. */
         private static final long AWAY = Duration.ofMinutes(1).toNanos();
-        /** Readers wait for one that was away for less, rather than for hours until an archive has restored the other copy. */
+        /**
+         * During an outage shorter than this, readers wait instead of starting an hours-long restore of the other
+         * mirror.
+         */
         private static final long BRIEF = Duration.ofMinutes(10).toNanos();
 
         private final LongSupplier time;
@@ -86,7 +89,7 @@ public final class PairedReader implements CloudReader {
             awaySince.set(Optional.empty());
         }
 
-        /** The one that is not asked comes nearer each time, so that it gets its chance again after some hundred reads. */
+        /** Lowers the unused member's latency estimate, so that it is tried again after a few hundred reads. */
         void passedOver() {
             nanos.updateAndGet(known -> known - (known >> 7));
         }
@@ -106,7 +109,7 @@ public final class PairedReader implements CloudReader {
         }
     }
 
-    /** @param index of its half in a {@link PairTag} */
+    /** @param index the position of the member's mirror in a {@link PairTag} */
     private record Member(int index, CloudReader reader, Distance distance) {}
 
     public PairedReader(CloudReader first, CloudReader second) {
@@ -124,26 +127,25 @@ public final class PairedReader implements CloudReader {
         this.damage = damage;
     }
 
-    /** The line of the first member that has one stands for both. */
+    /** Returns the network line of the first member that has one. */
     @Override
     public Optional<Line> line() {
         return members.stream().flatMap(member -> member.reader().line().stream()).findFirst();
     }
 
-    /** The same reader, which tells of what it finds damaged. */
     public PairedReader telling(Damage listener) {
         return new PairedReader(members, listener);
     }
 
-    /** What a member has said of the object itself, and not of its own state. */
+    /** Whether the error concerns the object itself, and not the target's availability. */
     static boolean isDefinite(CloudException why) {
         return why instanceof CloudException.NotFound || why instanceof CloudException.PreconditionFailed
                 || why instanceof CloudException.Corrupt;
     }
 
     /**
-     * What to tell if both members fail. A copy in an archive class can be had, whatever became of the other one. A member that
-     * cannot be asked may have the bytes, so that it tells more than one that has not.
+     * Chooses the error to report when both members fail. Archived ranks first because the data can be restored, then
+     * unavailable because it may still exist, then missing or corrupt.
      */
     static CloudException worthMore(CloudException first, CloudException second) {
         return hope(second) > hope(first) ? second : first;
@@ -159,23 +161,23 @@ public final class PairedReader implements CloudReader {
         return new PairedContent(new Ways(exact.key(), tag(exact)), range);
     }
 
-    /** A member, and whether it is asked for the object as it was put, or as a repair may have written it. */
+    /** A member to read from, either by the original generation or by one that a repair wrote. */
     private record Way(Member member, boolean asPut) {}
 
-    /** The ways to an object's bytes that are left, the best first. */
+    /** The remaining candidates for reading an object, best first. */
     private final class Ways {
-        /** Each change is a request; whoever breaks all the time is out of reach. */
+        /** Each failover costs a request, so a member that keeps failing is dropped. */
         private static final int CHANGES = 16;
 
         private final CloudKey key;
         private final PairTag tag;
         private final Deque<Way> left = new ArrayDeque<>();
         private @Nullable CloudException failure;
-        /** That of a member which will probably answer soon. */
+        /** The error of a member whose outage has only just begun. */
         private @Nullable CloudException brief;
         private @Nullable Way taken;
         private int changes;
-        /** Once a member was silent, the read waits as long as it takes: both may only be slow. */
+        /** After one timeout the read waits without a limit, because both members may just be slow. */
         private boolean patient;
 
         Ways(CloudKey key, PairTag tag) {
@@ -227,7 +229,7 @@ public final class PairedReader implements CloudReader {
                     && tag.halves().get(other.index()).isPresent() && !other.distance().timeout.hasLeftBehind());
         }
 
-        /** It is asked again if the other one fails. */
+        /** Requeues a member that timed out, in case the other one fails. */
         private void silent(Way way) {
             patient = true;
             left.add(way);
@@ -248,9 +250,9 @@ public final class PairedReader implements CloudReader {
         }
 
         /**
-         * The body that was opened last has failed.
+         * Records that the current body failed.
          *
-         * @param advanced whether it had given any bytes; then it may have those, too, that the other one lacks further on
+         * @param advanced whether it delivered any bytes; if so, its member is requeued for ranges that the other lacks
          */
         void broke(CloudException why, boolean advanced) {
             if (taken != null) {
@@ -262,14 +264,14 @@ public final class PairedReader implements CloudReader {
         }
     }
 
-    /** Changes over to the other copy, at the byte that it has reached, if one breaks. */
+    /** A download that fails over to the other mirror at the current offset. */
     private static final class PairedContent implements CloudContent {
         private final Ways ways;
         private final ReadRange range;
         private final long length;
         private CloudContent content;
         private long position;
-        /** Where the present body began. */
+        /** The position at which the current body was opened. */
         private long begun;
 
         PairedContent(Ways ways, ReadRange range) throws CloudException {
@@ -337,7 +339,7 @@ public final class PairedReader implements CloudReader {
         }
     }
 
-    /** Asks both: a proof of one copy says nothing of the other. */
+    /** Queries both members, because verifying one mirror says nothing about the other. */
     @Override
     public StoredObject stat(CloudRef ref) throws CloudException {
         return both(ref, member -> member.reader()::stat);
@@ -362,26 +364,25 @@ public final class PairedReader implements CloudReader {
         return new StoredObject(ref.key(), Optional.empty(), tag.toString(), tag.length(), tag.evidence(), modified);
     }
 
-    /** An object of which both copies were just described. */
+    /** Combines the descriptions of both mirrors, which must agree. */
     static StoredObject joined(StoredObject first, StoredObject second) throws CloudException {
         Half one = Half.of(first);
         Half other = Half.of(second);
         if (first.length() != second.length() || !one.agreesWith(other)) {
-            throw new CloudException.Corrupt("\"" + first.key() + "\" has other bytes in one target of the pair than in"
-                    + " the other");
+            throw new CloudException.Corrupt("\"" + first.key() + "\" differs between the two targets of the pair");
         }
         PairTag tag = new PairTag(first.length(), List.of(Optional.of(one), Optional.of(other)));
         return new StoredObject(first.key(), Optional.empty(), tag.toString(), first.length(), tag.evidence(),
                 first.modified().isAfter(second.modified()) ? first.modified() : second.modified());
     }
 
-    /** How a member is asked for an object: {@link CloudReader#stat}, or {@link CloudReader#recorded} where nothing is to be proven. */
+    /** A metadata lookup: {@link CloudReader#stat}, or {@link CloudReader#recorded} if no verification is needed. */
     @FunctionalInterface
     interface Question {
         StoredObject ask(CloudRef ref) throws CloudException;
     }
 
-    /** A member's copy, also if a repair has written it anew: then it has another name there, and the same digest. */
+    /** Finds a member's mirror by generation, or by checksum if a repair has rewritten it. */
     static StoredObject copy(Question member, CloudKey key, long length, Half half) throws CloudException {
         StoredObject stored;
         try {
@@ -394,7 +395,7 @@ public final class PairedReader implements CloudReader {
             throw e;
         }
         if (!isCopy(stored, length, half)) {
-            throw new CloudException.Corrupt("\"" + key + "\" has other bytes than were stored");
+            throw new CloudException.Corrupt("\"" + key + "\" does not match its recorded length and checksum");
         }
         return stored;
     }
@@ -419,8 +420,8 @@ public final class PairedReader implements CloudReader {
     }
 
     /**
-     * Lists what stands in one of the targets at least, so that halves of objects are found and removed. It asks each for each
-     * object, and is meant for a few keys.
+     * Lists objects in either target, so that lone mirrors can be deleted. It costs a request per mirror, and is meant
+     * for a few keys.
      */
     @Override
     public Listing list(String prefix, ListCursor after, int limit) throws CloudException {
@@ -455,7 +456,10 @@ public final class PairedReader implements CloudReader {
         return new Listing.Stored(new ExactRef(key, new Generation.Tagged(tag.toString())), length, modified);
     }
 
-    /** A copy whose metadata is damaged, or that is being removed, is named without its digest, and can be removed so. */
+    /**
+     * A mirror that has corrupt metadata or is being deleted gets a tag without a checksum, which suffices to delete
+     * it.
+     */
     private static Half half(Member member, Listing.Stored stored) throws CloudException {
         try {
             return Half.of(member.reader().recorded(stored.ref().ref()));
@@ -470,7 +474,7 @@ public final class PairedReader implements CloudReader {
         return first.isPresent() ? first : members.getLast().reader().undeleteAdvice(key);
     }
 
-    /** One for each key, whichever target it is open in. */
+    /** Lists one upload for each key that has any in either target. */
     @Override
     public UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException {
         requireLimit(limit);

@@ -5,21 +5,15 @@ import java.util.List;
 import io.spillway.cloud.api.CloudStore.PutCondition;
 import io.spillway.cloud.api.TargetCapabilities;
 
-/**
- * Something that a target can do or not, in words: a line of what a probe shows, and a row of
- * {@code docs/reference/targets.md}.
- *
- * @param name what it is about
- * @param value how the target has it
- */
+/** A target capability as display text, for a probe's report and {@code docs/reference/targets.md}. */
 public record Ability(String name, String value) {
-    private static final String NONE_OF_OURS = "no limit of ours";
+    private static final String NONE_OF_OURS = "unlimited";
     private static final List<String> BINARY = List.of("bytes", "KiB", "MiB", "GiB", "TiB");
     private static final List<String> DECIMAL = List.of("bytes", "kB", "MB", "GB", "TB");
-    /** No disk holds this; what is above stands for "as much as there is room". */
+    /** Sizes from this value up mean unlimited. */
     private static final long NO_LIMIT = 1L << 60;
 
-    /** Everything that the capabilities say, always in the same order. */
+    /** Describes all capabilities, in a fixed order. */
     public static List<Ability> of(TargetCapabilities can) {
         return List.of(
                 new Ability("a key has", switch (can.versions()) {
@@ -32,16 +26,16 @@ public record Ability(String name, String value) {
                 }),
                 new Ability("put if absent", condition(can, PutCondition.Kind.IF_ABSENT)),
                 new Ability("put if unchanged", condition(can, PutCondition.Kind.IF_VERSION)),
-                new Ability("evidence of a small object", can.evidence().small().name()),
-                new Ability("evidence of a large object", can.evidence().large().name()),
+                new Ability("checksum of a small object", can.evidence().small().name()),
+                new Ability("checksum of a large object", can.evidence().large().name()),
                 new Ability("a stat proves", switch (can.evidence().stat()) {
                     case READ_AGAIN -> "bytes read again";
                     case STORED -> "digest stored";
                     case READ_BACK -> "bytes read back once";
                 }), new Ability("sent in parts, resumable from", size(can.parts().resumableFrom())),
                 new Ability("parts of", size(can.parts().bytes())),
-                new Ability("least part", size(can.parts().leastBytes())),
-                new Ability("most parts", can.parts().most() == Integer.MAX_VALUE
+                new Ability("minimum part size", size(can.parts().leastBytes())),
+                new Ability("maximum parts", can.parts().most() == Integer.MAX_VALUE
                         ? NONE_OF_OURS
                         : Integer.toString(can.parts().most())),
                 new Ability("largest object",
@@ -59,7 +53,7 @@ public record Ability(String name, String value) {
         return can.supports(kind) ? "yes" : "refused";
     }
 
-    /** In the largest unit that it is a whole number of: B2 counts by thousands, the others by 1024. */
+    /** Formats a size in the largest unit that divides it. B2 uses decimal units, and other targets binary ones. */
     private static String size(long bytes) {
         String binary = size(bytes, 1024, BINARY);
         String decimal = size(bytes, 1000, DECIMAL);

@@ -40,11 +40,13 @@ import io.spillway.cloud.api.probe.ProbeStep.Action;
 /** The steps of a full probe that follow the basic ones. All its objects stand in one folder, which it empties at the end. */
 final class FullProbe {
     static final String ARCHIVED = "in-class-of-packs";
-    /** Has what services and proxies get wrong in names. */
+    /** Contains the characters that services and proxies mishandle in keys. */
     private static final String ODD = "odd name+%20&=ü日";
     private static final int SMALL = 100_000;
     private static final int PAGE = 100;
-    /** By the target's clock; long enough for a slow round trip, and short enough to wait for. */
+    /**
+     * The test lock lasts this long by the target's clock: enough for a slow round trip, and short enough to wait for.
+     */
     private static final Duration LOCKED_FOR = Duration.ofSeconds(8);
     private static final Duration UNLOCKED_WITHIN = Duration.ofMinutes(1);
     private static final Duration POLL = Duration.ofSeconds(1);
@@ -86,7 +88,7 @@ final class FullProbe {
         if (can.supports(PutCondition.Kind.IF_VERSION)) {
             step(Action.REPLACE, this::replace);
         } else {
-            run.skip(Action.REPLACE, "the target decides no conditions");
+            run.skip(Action.REPLACE, "the target does not support conditional writes");
         }
         inParts(can.parts());
         if (can.archives() == TargetCapabilities.Archives.NONE) {
@@ -126,7 +128,7 @@ final class FullProbe {
         CloudRef missing = CloudRef.newest(folder.child("missing"));
         require(fails(CloudException.NotFound.class, () -> store.stat(missing))
                 && fails(CloudException.NotFound.class, () -> read(missing, ReadRange.WHOLE, 0, 0)),
-                "the target answers for an object that was never put");
+                "the target returns an object that was never written");
         return "not found";
     }
 
@@ -148,7 +150,7 @@ final class FullProbe {
         boolean listed = parts.unfinished() == TargetCapabilities.Unfinished.LISTED;
         ProbeSource large = ProbeSource.of(Math.max(parts.resumableFrom(), parts.bytes() + 1) + SMALL);
         if (run.step(Action.INTERRUPT, () -> interrupt("large", large.breakingAt(parts.bytes() + 1)),
-                _ -> "interrupted behind its first part" + (listed ? ", and listed" : "")).isPresent()) {
+                _ -> "interrupted after its first part" + (listed ? ", and listed" : "")).isPresent()) {
             run.step(Action.RESUME, () -> put("large", large, PutCondition.ALWAYS),
                     stored -> stored.length() + " bytes, with their digest")
                     .ifPresent(stored -> step(Action.READ_BACK,
@@ -230,7 +232,7 @@ final class FullProbe {
         return all.size() + " removed";
     }
 
-    /** Answers what may be left. */
+    /** Deletes the probe's objects and uploads. Returns a warning if some may remain. */
     Optional<String> cleanUp() {
         try {
             Set<UploadId> open = new HashSet<>(uploads());
@@ -252,7 +254,7 @@ final class FullProbe {
             Optional<Checksum> evidence = stored.evidence();
             require(evidence.isPresent() && evidence.get().equals(ChecksumCalculation.like(evidence.get(), source))
                     && store.stat(stored.ref().ref()).provesSameAs(stored),
-                    "the target vouches for other bytes than were put as \"" + stored.key() + "\"");
+                    "the target reports a wrong checksum for \"" + stored.key() + "\"");
             return stored;
         } catch (IOException e) {
             throw new UncheckedIOException("the probe's bytes can be read", e);
@@ -270,11 +272,11 @@ final class FullProbe {
                 }
             }
         }
-        require(same && at == from + length, "other bytes came of \"" + ref.key() + "\" than were put");
+        require(same && at == from + length, "the data read from \"" + ref.key() + "\" differs from what was written");
         return length;
     }
 
-    /** Ends after {@link #PAGE} pages, should the target's cursor go in a circle. */
+    /** Lists the probe's objects. Fails after {@link #PAGE} pages, in case the target's cursor loops. */
     private List<ExactRef> standing(int pageSize) throws CloudException {
         List<ExactRef> standing = new ArrayList<>();
         Optional<ListCursor> at = Optional.of(ListCursor.START);

@@ -25,9 +25,9 @@ import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.line.timeout.CallTimeout;
 import org.jspecify.annotations.Nullable;
 
-/** Measures the line to a target with objects of its own, which the caller removes. */
+/** Measures latency and bandwidth to a target with test objects, which the caller deletes. */
 final class LineProbe {
-    /** In each direction, like the requests. It fills 1 Gbit/s for two seconds. */
+    /** The byte and request limits apply per direction. This many bytes fill 1 Gbit/s for two seconds. */
     static final long MAX_BYTES = 256 << 20;
     static final int MAX_REQUESTS = 300;
     /** No request of a parallel phase starts after this. */
@@ -81,7 +81,7 @@ final class LineProbe {
                 rate(body.length(), down, roundTrip), uploads.together(roundTrip), downloads.together(roundTrip));
     }
 
-    /** What the provider may charge for. */
+    /** Describes the billable traffic of the measurement. */
     String traffic() {
         return "sent %d MiB and fetched %d MiB in %d requests".formatted(Math.ceilDiv(uploads.bytes, 1 << 20),
                 Math.ceilDiv(downloads.bytes, 1 << 20), uploads.requests + downloads.requests + ROUND_TRIPS);

@@ -26,7 +26,7 @@ import io.spillway.cloud.api.TargetCapabilities.Versions;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cloud.api.UploadJournal.UploadId;
 
-/** The object of one probe: its bytes, and what of it stands in the target. */
+/** A probe's test object, which tracks the generations that it has written to the target. */
 final class ProbeObject {
     /** A probe puts twice at most, each at most as often as an SDK tries. */
     private static final int MOST_VERSIONS = 100;
@@ -55,7 +55,7 @@ final class ProbeObject {
         try {
             StoredObject stored = store.put(key, source, condition, journal);
             if (versions == Versions.NONE) {
-                standing.clear(); // One that was there has been replaced.
+                standing.clear(); // The put replaced any earlier generation.
             }
             standing.add(stored.ref());
             requireEvidence(stored, source);
@@ -78,7 +78,7 @@ final class ProbeObject {
         }
     }
 
-    /** Removes by exact name all that is known to stand. */
+    /** Deletes all generations that are known to exist. */
     void remove() throws CloudException {
         for (Removal removal : store.delete(List.copyOf(standing))) {
             switch (removal) {
@@ -88,7 +88,7 @@ final class ProbeObject {
         }
     }
 
-    /** Removes what may be left after a failure; answers what still may be. */
+    /** Deletes what a failure left behind. Returns a warning if something may remain. */
     Optional<String> cleanUp() {
         try {
             Optional<UploadId> upload = journal.find();
@@ -114,7 +114,7 @@ final class ProbeObject {
             switch (item) {
                 case Listing.Stored stored when stored.key().equals(key) -> found.add(stored.ref());
                 case Listing.Stored _,Listing.Marker _ -> {
-                    // Neither another's object nor a mark that somebody else made is ours to remove.
+                    // Other keys and delete markers do not belong to the probe.
                 }
             }
         }

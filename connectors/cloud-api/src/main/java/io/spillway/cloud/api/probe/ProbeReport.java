@@ -24,7 +24,6 @@ public record ProbeReport(TargetIdentity target, Optional<TargetCapabilities> ca
         steps = List.copyOf(steps);
     }
 
-    /** The same with one more finding, of somebody who knows what the target is used for. */
     public ProbeReport with(TargetFinding more) {
         return new ProbeReport(target, capabilities, Stream.concat(findings.stream(), Stream.of(more)).toList(), steps,
                 left);
@@ -40,7 +39,7 @@ public record ProbeReport(TargetIdentity target, Optional<TargetCapabilities> ca
         return steps.stream().filter(step -> step.action() == action).findFirst().orElseThrow();
     }
 
-    /** What the target can do, as far as it is known: what it says, and that ranges came when they were tried. */
+    /** Returns the target's declared capabilities, and the result of the range read. */
     public List<Ability> abilities() {
         List<Ability> abilities = new ArrayList<>();
         capabilities.ifPresent(can -> abilities.addAll(Ability.of(can)));

@@ -28,7 +28,7 @@ import io.spillway.cloud.api.probe.ProbeStep.Action;
 import io.spillway.cloud.api.probe.ProbeStep.Outcome;
 import io.spillway.cloud.api.timeout.TimeLimitedCloudStore;
 
-/** One run of a probe. What is wrong in an answer is thrown as the port's error, so that one place tells the remedy. */
+/** One run of a probe. Wrong responses are thrown as {@link CloudException}, so that one place chooses the remedy. */
 final class ProbeRun {
     private static final int RANGE_AT = 1000;
     private static final int RANGE_BYTES = 2000;
@@ -57,7 +57,7 @@ final class ProbeRun {
         return run(can -> withAnObject(new ProbeObject(store, key, can.versions()), can));
     }
 
-    /** Reads the mark that says whose the target is, and writes nothing. */
+    /** Probes by reading the owner marker, and writes nothing. */
     ProbeReport runReading() {
         return run(_ -> {
             skip(Action.PUT, ONLY_READ);
@@ -99,7 +99,7 @@ final class ProbeRun {
             if (can.supports(PutCondition.Kind.IF_ABSENT)) {
                 step(Action.CONDITION, () -> seeRefused(object), _ -> "refused, since there is an object");
             } else {
-                skip(Action.CONDITION, "the target decides no conditions");
+                skip(Action.CONDITION, "the target does not support conditional writes");
             }
             step(Action.DELETE, () -> seeGone(object, put.get()), gone -> "removed \"" + gone + "\"");
         }
@@ -145,7 +145,7 @@ final class ProbeRun {
         ByteBuffer read = ByteBuffer.allocate(length);
         try (CloudContent content = store.open(stored.ref().ref(), ReadRange.of(from, length))) {
             while (read.hasRemaining() && content.read(read) >= 0) {
-                // Goes on until the range is there.
+                // The loop condition does the reading.
             }
         }
         return read;
@@ -171,7 +171,7 @@ final class ProbeRun {
         return stored;
     }
 
-    /** Some services take a condition and do not keep it. */
+    /** Some services accept a condition without enforcing it. */
     private CloudKey seeRefused(ProbeObject object) throws CloudException {
         try {
             object.put(PutCondition.IF_ABSENT);
@@ -242,7 +242,7 @@ final class ProbeRun {
 
         private Remedy() {}
 
-        /** {@code letIn}: whether an earlier step worked, so that who we are is not the question. */
+        /** @param letIn whether an earlier step succeeded, which shows that the credentials are valid */
         static String of(Action action, CloudException fault, boolean letIn) {
             return switch (fault) {
                 case CloudException.AccessDenied _ -> letIn

@@ -10,10 +10,10 @@ import io.spillway.cloud.api.CloudSource;
 import io.spillway.line.BulkInput;
 
 /**
- * Bytes of any length that are made as they are read, and differ at each offset.
+ * Generates pseudo-random test data from the offset.
  *
- * @param isAuthentic as encrypted bytes are, which adapters send in another way
- * @param breaksAt the offset at which sending fails; the length if it never does
+ * @param isAuthentic whether connectors treat it as encrypted data, which they send differently
+ * @param breaksAt the offset at which sending fails; the length for never
  */
 record ProbeSource(long length, CloudLabel label, boolean isAuthentic, long breaksAt) implements CloudSource {
     /** Thrown at {@link #breaksAt}. */

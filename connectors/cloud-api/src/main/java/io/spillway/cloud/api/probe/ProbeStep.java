@@ -10,24 +10,24 @@ import java.util.List;
  * @param took how long the target took; zero for what was skipped
  */
 public record ProbeStep(Action action, Outcome outcome, Duration took) {
-    /** What is tried, in this order. */
+    /** Lists the probe's actions in execution order. */
     public enum Action {
-        INSPECT("look at its settings"), CAPABILITIES("ask what it can do"), PUT("put an object"), STAT(
-                "ask for the object"), READ("read a range of the object"), LIST("list the object"), UPLOADS(
+        INSPECT("inspect its settings"), CAPABILITIES("query its capabilities"), PUT("put an object"), STAT(
+                "read the object's metadata"), READ("read a range of the object"), LIST("list the object"), UPLOADS(
                         "list unfinished uploads"), CONDITION(
                                 "put only if absent"), DELETE("remove exactly the object"),
-        // Those of a full probe.
+        // Only a full probe runs the following steps.
         LABEL("put objects with an odd name, metadata and no bytes"), EDGES(
-                "read whole objects and their edges"), MISSING("ask for what is not there"), PAGES(
+                "read whole objects and their edges"), MISSING("request a missing object"), PAGES(
                         "list in pages"), REPLACE("put only if unchanged"), INTERRUPT(
                                 "begin an upload in parts and list it"), RESUME("resume the upload"), READ_BACK(
                                         "read the large object back"), CANCEL("cancel an upload"), RESTORE(
                                                 "restore from an archive class"), LOCK(
                                                         "lock an object"), DELETE_MANY("remove many objects at once"),
-        // On request.
+        // The bandwidth measurement runs only on request.
         LINE("measure the line");
 
-        /** Those of a probe of this depth. */
+        /** Returns the steps of a probe of this depth. */
         public static List<Action> of(TargetProbe.Depth depth) {
             return List.copyOf(EnumSet.range(INSPECT, depth == TargetProbe.Depth.FULL ? DELETE_MANY : DELETE));
         }
@@ -38,16 +38,15 @@ public record ProbeStep(Action action, Outcome outcome, Duration took) {
             this.words = words;
         }
 
-        /** As it stands behind "to". */
+        /** Returns the action as a verb phrase, such as "put an object". */
         public String words() {
             return words;
         }
     }
 
-    /** How it went. */
     public sealed interface Outcome {}
 
-    /** It worked, and showed this. */
+    /** The step succeeded, with a summary for the report. */
     public record Done(String shown) implements Outcome {}
 
     /**
@@ -58,6 +57,6 @@ public record ProbeStep(Action action, Outcome outcome, Duration took) {
      */
     public record Failed(String problem, String remedy) implements Outcome {}
 
-    /** It was not tried, for this reason. */
+    /** The step was not attempted. */
     public record Skipped(String reason) implements Outcome {}
 }

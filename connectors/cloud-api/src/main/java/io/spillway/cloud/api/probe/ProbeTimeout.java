@@ -5,7 +5,7 @@ import java.util.concurrent.TimeoutException;
 
 import io.spillway.line.timeout.CallTimeout;
 
-/** Asks a target nothing more while it owes an answer, so that a probe waits for one timeout only. */
+/** Rejects calls while a timed-out call is outstanding, so that a probe waits for only one timeout. */
 class ProbeTimeout extends CallTimeout {
     /** A step is a small request or two. A target that takes longer would hold up every read. */
     static final Duration LIMIT = Duration.ofSeconds(30);
@@ -17,7 +17,7 @@ class ProbeTimeout extends CallTimeout {
     @Override
     protected void admit() throws TimeoutException {
         if (hasLeftBehind()) {
-            throw new TimeoutException("the target is asked nothing more, since it did not answer before");
+            throw new TimeoutException("the request was skipped, because the target did not answer before");
         }
     }
 }

@@ -17,9 +17,9 @@ import io.spillway.cloud.api.timeout.TimeLimitedCloudStore;
  * under {@code spillway-probe/}. A target that hangs ends the probe after half a minute.
  */
 public final class TargetProbe {
-    /** More than a range, and nothing that costs. */
+    /** Large enough for a range read, and too small to cost anything. */
     static final int BYTES = 4096;
-    /** Sorts apart from everything that a cluster stores under its own id. */
+    /** The prefix of probe objects, which lies outside every cluster's own prefix. */
     private static final CloudKey FOLDER = new CloudKey("spillway-probe");
 
     private final CloudStore store;
@@ -38,13 +38,16 @@ public final class TargetProbe {
 
     /** How much a probe tries. */
     public enum Depth {
-        /** One small object. */
+        /** Tests with one small object. */
         BASIC,
-        /** After that, every call of the port. Only the adapter's own timeouts bound these. */
+        /** Also tests every other operation, bounded only by the connector's timeouts. */
         FULL
     }
 
-    /** Probes to a depth, and tells of each step as it ends. Several may run at once, also from other processes, since each has a key of its own. */
+    /**
+     * Runs a probe and reports each step as it ends. Probes use unique keys, so they may run concurrently, even across
+     * processes.
+     */
     public ProbeReport run(Depth depth, Consumer<ProbeStep> told) {
         ProbeRun run = begin(told);
         ProbeReport basic = run.run();
@@ -83,7 +86,7 @@ public final class TargetProbe {
         return key.value().startsWith(FOLDER + "/") && key.value().endsWith("/" + FullProbe.ARCHIVED);
     }
 
-    /** Tries what a site needs that only reads the target: nothing is put or removed. */
+    /** Tests only the operations that a read-only site needs. */
     public ProbeReport runReading(Consumer<ProbeStep> told) {
         return begin(told).runReading();
     }

@@ -1,7 +1,6 @@
 /**
- * Trying a target out: every operation of the port once, on an object of the probe's own, told in words that an
- * operator can act upon. Works over the port alone, so it is the same for every kind of target. How a report is shown
- * is no concern of this package.
+ * Tests each operation of any kind of target on temporary objects, and reports failures with remedies. Displaying the
+ * report is the caller's job.
  */
 @NullMarked
 package io.spillway.cloud.api.probe;

@@ -17,17 +17,17 @@ import io.spillway.cloud.api.network.Route;
 public final class NetworkSettings {
     private static final String USER = "proxy_user";
     private static final String PASSWORD = "proxy_password";
-    /** The proxy's login stands among the credentials, which are sealed. */
+    /** The proxy's login is stored with the encrypted credentials. */
     public static final Set<String> LOGIN = Set.of(USER, PASSWORD);
-    /** The default of new targets. One without any setting is from before there was one, and keeps its SDK's behaviour. */
+    /** The proxy setting of new targets. Older targets have none, and keep their SDK's behaviour. */
     public static final String ENVIRONMENT = "environment";
     private static final String NONE = "none";
-    /** A chain has a few. A system's whole bundle would go with each copy of the target's record. */
+    /** A CA chain has few certificates. A whole system bundle would bloat the target's record. */
     private static final int MOST_AUTHORITIES = 16;
 
     private NetworkSettings() {}
 
-    /** What is kept of the request's {@code --proxy} and {@code --ca}. */
+    /** Returns the settings to store for the request's {@code --proxy} and {@code --ca}. */
     public static Map<String, String> of(TargetOptions request) throws InvalidTargetException {
         Map<String, String> settings = new HashMap<>();
         Optional<String> proxy = request.setting(TargetOptions.PROXY);
@@ -85,7 +85,7 @@ public final class NetworkSettings {
                 Optional.ofNullable(settings.get(TargetOptions.CA)).map(Network::certificates).orElse(List.of()));
     }
 
-    /** As {@link TargetProvider#newerThanFormat23}. */
+    /** Implements {@link TargetProvider#newerThanFormat23} for the network settings. */
     public static Optional<String> newerThanFormat23(Map<String, String> settings) {
         return Stream.of(TargetOptions.PROXY, TargetOptions.CA)
                 .filter(name -> settings.containsKey(name) && !settings.get(name).equals(ENVIRONMENT)).findFirst()

@@ -21,7 +21,7 @@ public record TargetOptions(String type, Map<String, String> settings, TargetCre
     public static final String CLASS = "class";
     /** Not an option: the class of uploads, where a provider derives it from {@link #CLASS} and stores it. */
     public static final String STORED_CLASS = "stored-class";
-    /** A setting that the service tells, and that selects prices. Targets of format 25 lack it. */
+    /** The redundancy that the service reports, which selects prices. Targets of format 25 lack it. */
     public static final String REDUNDANCY = "redundancy";
     public static final String LAYOUT = "layout";
     public static final String READ_ONLY = "read-only";
@@ -50,7 +50,7 @@ public record TargetOptions(String type, Map<String, String> settings, TargetCre
                 "a target of type " + type + " needs --" + key + ", as in --" + key + " " + example).forOption(key));
     }
 
-    /** Empty, or ending with a slash, however it was written. */
+    /** Returns the prefix, normalised to be empty or to end with a slash. */
     public String prefix() {
         String prefix = setting(PREFIX).orElse("");
         return prefix.isEmpty() || prefix.endsWith("/") ? prefix : prefix + "/";

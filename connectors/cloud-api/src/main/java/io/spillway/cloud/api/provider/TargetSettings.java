@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /** Typed access to the stored settings of a bucket target. */
 public record TargetSettings(Map<String, String> values) {
-    /** One that every target of its kind has. */
+    /** Returns a mandatory setting. */
     public String get(String name) {
         return Objects.requireNonNull(values.get(name), name);
     }
@@ -18,17 +18,16 @@ public record TargetSettings(Map<String, String> values) {
         return Optional.ofNullable(values.get(TargetOptions.ENDPOINT)).map(URI::create);
     }
 
-    /** The bucket, and the prefix in it, for people. */
+    /** Describes the bucket and prefix for display. */
     public String bucket() {
         String prefix = get(TargetOptions.PREFIX);
         return "bucket " + get(TargetOptions.BUCKET) + (prefix.isEmpty() ? "" : " under " + prefix);
     }
 
     /**
-     * The address of a service in one spelling, as far as spellings of one can be told: scheme and host small, no slash at
-     * the end. Fingerprints are made of it.
+     * Normalises an endpoint for fingerprints: lower-case scheme and host, and no trailing slash.
      *
-     * @throws InvalidTargetException if it is no address
+     * @throws InvalidTargetException if it is not a valid URL
      */
     public static String endpoint(String given) throws InvalidTargetException {
         try {

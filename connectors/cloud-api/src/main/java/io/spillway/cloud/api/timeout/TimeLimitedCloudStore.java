@@ -24,7 +24,7 @@ import io.spillway.cloud.api.UploadJournal;
 import io.spillway.cloud.api.UploadJournal.UploadId;
 import io.spillway.line.timeout.CallTimeout;
 
-/** Gives up calls that take too long. A call that was given up may still take effect. */
+/** Applies timeouts to a store's calls. A call that timed out may still take effect. */
 public class TimeLimitedCloudStore extends ForwardingCloudStore {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(30);
 
@@ -38,7 +38,7 @@ public class TimeLimitedCloudStore extends ForwardingCloudStore {
         this.lengthy = lengthy;
     }
 
-    /** Whether a call that was given up has still not ended. */
+    /** Whether a call that timed out is still running. */
     public boolean isSilent() {
         return brief.hasLeftBehind() || lengthy.hasLeftBehind();
     }

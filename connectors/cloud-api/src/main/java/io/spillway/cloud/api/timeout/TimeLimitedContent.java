@@ -22,7 +22,7 @@ public final class TimeLimitedContent implements CloudContent {
     /** Files are read into direct buffers without a further copy. They take 8 MiB at most. */
     private static final Semaphore UNALLOCATED = new Semaphore(16);
     private static final Deque<ByteBuffer> IDLE = new ConcurrentLinkedDeque<>();
-    /** For short bodies, and when the direct buffers are taken. */
+    /** The heap buffer size, for short bodies and when no direct buffer is free. */
     private static final int HEAP_BYTES = 128 << 10;
 
     private final CallTimeout timeout;
@@ -45,7 +45,7 @@ public final class TimeLimitedContent implements CloudContent {
         this.current = fetch(buffer(length));
     }
 
-    /** @param late run when this call, or a read, is given up; that then throws {@link CloudException.Unavailable} */
+    /** @param late runs when the open or a read times out, which then throws {@link CloudException.Unavailable} */
     public static CloudContent open(CallTimeout timeout, CallTimeout.Call<CloudContent, CloudException> open,
             Runnable late) throws CloudException {
         try {

@@ -1,4 +1,4 @@
-/** Gives up calls to a target that hangs: for folders, for the members of a pair, and for probes. */
+/** Timeouts for calls to a hung target, used for folders, members of a pair, and probes. */
 @NullMarked
 package io.spillway.cloud.api.timeout;
 

@@ -314,7 +314,7 @@ final class TargetProbeTest {
     void sizesAreSaidInTheirLargestWholeUnit() {
         assertThat(Ability.of(target.capabilities())).contains(
                 new Ability("sent in parts, resumable from", "32 KiB"), new Ability("parts of", "16 KiB"),
-                new Ability("most parts", "1000000"),
+                new Ability("maximum parts", "1000000"),
                 new Ability("largest object", Integer.MAX_VALUE + " bytes"));
     }
 
@@ -325,7 +325,7 @@ final class TargetProbeTest {
                 new TargetCapabilities.Parts(100_000_001, 100_000_000, 5_000_000, Integer.MAX_VALUE),
                 10_000_000_000_000L, can.archives(), can.locks()))).contains(
                         new Ability("sent in parts, resumable from", "100000001 bytes"),
-                        new Ability("parts of", "100 MB"), new Ability("least part", "5 MB"),
-                        new Ability("most parts", "no limit of ours"), new Ability("largest object", "10 TB"));
+                        new Ability("parts of", "100 MB"), new Ability("minimum part size", "5 MB"),
+                        new Ability("maximum parts", "unlimited"), new Ability("largest object", "10 TB"));
     }
 }

@@ -21,7 +21,7 @@ public record RelayedClient(InetAddress address, boolean secure) {
         return PROOF.reveal() + " " + address.getHostAddress() + " " + secure;
     }
 
-    /** Empty unless this process wrote the header. */
+    /** Parses the relayed client from its header, or returns empty unless this process wrote the header. */
     public static Optional<RelayedClient> of(Headers headers) {
         return headers.get(HEADER).map(value -> value.split(" ", 3))
                 .filter(parts -> parts.length == 3 && !parts[0].isEmpty() && PROOF.equals(new Secret(parts[0])))

@@ -36,14 +36,14 @@ public final class S3Access {
     private static final Set<S3Operation> CREATING = EnumSet.of(S3Operation.PUT_OBJECT, S3Operation.COPY_OBJECT,
             S3Operation.COMPLETE_MULTIPART_UPLOAD, S3Operation.RENAME_OBJECT, S3Operation.RENAME_PREFIX,
             S3Operation.UPDATE_METADATA);
-    /** They give nothing to a third account, so S3 asks for no further permission. */
+    /** These ACLs grant nothing to a third account, so S3 requires no further permission. */
     private static final Set<Acl.Request> HARMLESS = Set.of(Acl.Canned.PRIVATE, Acl.Canned.BUCKET_OWNER_READ,
             Acl.Canned.BUCKET_OWNER_FULL_CONTROL);
     private static final DateTimeFormatter SIGNED_AT = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssX");
 
     private S3Access() {}
 
-    /** From where, how and when a request came. */
+    /** The source address, transport, region and time of a request. */
     public record Arrival(InetAddress client, boolean secure, String region, Instant time) {
         /** Adds the condition keys that a request has in any API. */
         public void addKeys(Headers headers, ConditionKeys keys) {

@@ -6,8 +6,8 @@ import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 
 /**
- * The chain of signatures over a streamed body: each covers its chunk and the signature before it, the first that of
- * the request. Used by one body, in order.
+ * Verifies the signature chain of one streamed body, in order. Each signature covers its chunk and the previous
+ * signature, starting from the request's.
  */
 public final class ChunkSignatures {
     private static final String EMPTY_HASH = Sha256.hex("");

@@ -9,11 +9,11 @@ import io.spillway.gateway.s3.error.S3Exception;
 public sealed interface Payload {
     Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
 
-    /** The body as it is, with this SHA-256. */
+    /** An unframed body with this SHA-256. */
     @SuppressWarnings("ArrayRecordComponent") // compared by MessageDigest.isEqual only
     record Hashed(byte[] sha256) implements Payload {}
 
-    /** The body as it is, covered by no signature. */
+    /** An unframed body that no signature covers. */
     record Unsigned() implements Payload {}
 
     /** {@code aws-chunked}, each chunk signed. */

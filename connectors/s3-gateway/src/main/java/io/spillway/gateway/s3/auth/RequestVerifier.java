@@ -29,7 +29,7 @@ import io.spillway.gateway.s3.request.Endpoints;
 import io.spillway.gateway.s3.request.RequestHead;
 import io.spillway.gateway.s3.request.ResourcePath;
 
-/** Verifies every request, whatever it asks for, before anything else looks at it. */
+/** Verifies the signature of every request before it is routed. */
 public final class RequestVerifier {
     /** S3's limit on the difference between the client's clock and ours. */
     static final Duration MAX_SKEW = Duration.ofMinutes(15);
@@ -44,9 +44,7 @@ public final class RequestVerifier {
     /** Requests of the same second share their timestamp, and parsing it costs as much as the signature. */
     private volatile Map.Entry<String, Instant> lastTimestamp = Map.entry("19700101T000000Z", Instant.EPOCH);
 
-    /**
-     * @param presignedV2 whether addresses that were presigned by Signature Version 2 are accepted
-     */
+    /** @param presignedV2 whether Signature Version 2 presigned URLs are accepted */
     public RequestVerifier(AccessKeys keys, Clock clock, Endpoints endpoints,
             boolean presignedV2) {
         this.keys = keys;
@@ -55,7 +53,7 @@ public final class RequestVerifier {
         this.presignedV2 = presignedV2;
     }
 
-    /** Answers the request with its principal, or throws what S3 answers to a request that it does not trust. */
+    /** Returns the request with its principal, or throws S3's authentication error. */
     public VerifiedRequest verify(RequestHead head) throws S3Exception {
         if (head.query().has(SignatureV2.KEY_ID) && !SignatureClaim.hasVersion4(head)) {
             return verifyVersion2(head.withHeadersOfQuery());
@@ -142,16 +140,13 @@ public final class RequestVerifier {
                 "Bucket POST must contain a field named '" + name + "' before the file."));
     }
 
-    /** The address names neither a region nor a day, and holds until the second that it says. */
+    /** Verifies a Version 2 presigned URL, which has an expiry time but no region or signing date. */
     private VerifiedRequest verifyVersion2(RequestHead head) throws S3Exception {
         if (!presignedV2) {
-            throw S3Exception.invalidRequest("Addresses presigned by Signature Version 2 are switched off here"
-                    + " (s3.presigned-v2); sign them by version 4, which the AWS CLI does after: aws configure set"
-                    + " default.s3.signature_version s3v4");
+            throw S3Exception.invalidRequest("Signature Version 2 presigned URLs are disabled (s3.presigned-v2); use Version 4. For the AWS CLI, run: aws configure set default.s3.signature_version s3v4");
         }
         if (!PRESIGNED_V2.contains(head.method())) {
-            throw S3Exception.invalidRequest("An address presigned by Signature Version 2 is for GET, HEAD and PUT, not"
-                    + " for " + head.method() + "; please use AWS4-HMAC-SHA256");
+            throw S3Exception.invalidRequest("A Signature Version 2 presigned URL supports GET, HEAD and PUT, not " + head.method() + "; please use AWS4-HMAC-SHA256");
         }
         String expires = head.query().get("Expires").orElse("");
         if (!expires.matches("[0-9]{1,12}")) {
@@ -314,7 +309,7 @@ public final class RequestVerifier {
         }
     }
 
-    /** The host and whatever S3 gives a meaning to must be signed, or others could add to a request. */
+    /** The host and all x-amz- and x-spillway- headers must be signed, or a third party could add them. */
     private static void requireSignedHeaders(RequestHead head, SignatureClaim claim) throws S3Exception {
         if (!claim.signedHeaders().contains("host")) {
             throw malformed(claim, "the header host must be signed");

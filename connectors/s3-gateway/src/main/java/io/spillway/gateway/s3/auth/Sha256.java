@@ -9,7 +9,7 @@ import io.spillway.cluster.api.digest.Digests;
 final class Sha256 {
     private Sha256() {}
 
-    /** Lower-case hex of the hash of this text, each char of it one byte. */
+    /** Returns the text's SHA-256 in lower-case hex, treating each char as one byte. */
     static String hex(String text) {
         return HexFormat.of().formatHex(Digests.sha256().digest(text.getBytes(StandardCharsets.ISO_8859_1)));
     }

@@ -17,12 +17,12 @@ import io.spillway.gateway.s3.request.Query;
 import io.spillway.gateway.s3.request.RequestHead;
 
 /**
- * What a request says of its own signature, read but not yet believed.
+ * A request's signature fields, parsed but not yet verified.
  *
  * @param signedHeaders names in lower case, in the order given
- * @param timestamp as it was signed, {@code 20260101T000000Z}
- * @param payload the value of {@code x-amz-content-sha256} that was signed
- * @param expires for a presigned request, how long it holds
+ * @param timestamp as signed, such as {@code 20260101T000000Z}
+ * @param payload the signed value of {@code x-amz-content-sha256}
+ * @param expires how long a presigned request is valid
  */
 record SignatureClaim(Scope scope, List<String> signedHeaders, String signature, String timestamp,
         String payload, Optional<Duration> expires) {
@@ -44,7 +44,7 @@ record SignatureClaim(Scope scope, List<String> signedHeaders, String signature,
             return Optional.of(new Scope(parts[0], parts[1], parts[2], parts[3], parts[4]));
         }
 
-        /** As it stands in a string to sign. */
+        /** Returns the scope as it appears in the string to sign. */
         String text() {
             return date + "/" + region + "/" + service + "/" + terminator;
         }
@@ -54,7 +54,7 @@ record SignatureClaim(Scope scope, List<String> signedHeaders, String signature,
         signedHeaders = List.copyOf(signedHeaders);
     }
 
-    /** Reads it out of the Authorization header or the presigned query; a request has one of them. */
+    /** Parses the Authorization header or the presigned query; a request must have exactly one. */
     static SignatureClaim read(RequestHead head) throws S3Exception {
         Optional<String> authorization = head.headers().single("authorization");
         boolean presigned = isPresigned(head);
@@ -74,7 +74,7 @@ record SignatureClaim(Scope scope, List<String> signedHeaders, String signature,
         throw new S3Exception(S3ErrorCode.ACCESS_DENIED, "Access Denied: the request is not signed");
     }
 
-    /** Whether the request says anything of version 4; one that has two signatures is refused by {@link #read}. */
+    /** Returns whether the request has any Version 4 field. {@link #read} rejects a request with two signatures. */
     static boolean hasVersion4(RequestHead head) {
         return head.headers().has("authorization") || isPresigned(head);
     }
@@ -189,7 +189,7 @@ record SignatureClaim(Scope scope, List<String> signedHeaders, String signature,
         return text.toString();
     }
 
-    /** Runs of spaces count as one; nearly no value has any. */
+    /** Collapses runs of spaces, which few values have. */
     private static String oneSpace(String value) {
         return value.contains("  ") ? value.replaceAll(" +", " ") : value;
     }

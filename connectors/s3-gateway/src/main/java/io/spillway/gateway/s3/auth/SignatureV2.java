@@ -14,9 +14,9 @@ import io.spillway.cluster.api.digest.Digests;
 import io.spillway.gateway.s3.request.RequestHead;
 
 /**
- * The signature of an address that was presigned by Signature Version 2, as the AWS CLI and boto3 still do by default. It
- * covers the method, the path, every {@code x-amz-} header and the parameters listed here; others cannot change what the
- * request does to an object.
+ * Verifies Signature Version 2 presigned URLs, which the AWS CLI and boto3 still create by default. The signature
+ * covers the method, the path, every {@code x-amz-} header and the parameters listed here; others cannot change what
+ * the request does to an object.
  */
 final class SignatureV2 {
     static final String KEY_ID = "AWSAccessKeyId";
@@ -30,7 +30,7 @@ final class SignatureV2 {
 
     private SignatureV2() {}
 
-    /** @param host the path's beginning that stands in the host's name: {@code /BUCKET}, or nothing in path style */
+    /** @param host {@code /BUCKET} for a virtual-hosted request, or empty in path style */
     static boolean verifies(Secret secret, RequestHead head, String host) {
         byte[] signature = head.query().get("Signature").orElse("").getBytes(StandardCharsets.ISO_8859_1);
         String resource = host + head.canonicalPath();

@@ -31,28 +31,28 @@ final class SigningKey {
         return new SigningKey(Digests.hmac(key).doFinal(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Lower-case hex. The text is ASCII but for header values, which are ISO 8859-1 (a char is a byte of the wire). */
+    /** Returns the signature in lower-case hex. The text is ASCII, except for header values in ISO 8859-1. */
     String sign(String stringToSign) {
         return HexFormat.of().formatHex(Digests.hmac(key).doFinal(stringToSign.getBytes(StandardCharsets.ISO_8859_1)));
     }
 
-    /** Whether the text has this signature, in a time that does not depend on where they differ. */
+    /** Checks the text's signature in constant time. */
     boolean verifies(String stringToSign, String signature) {
         return MessageDigest.isEqual(sign(stringToSign).getBytes(StandardCharsets.ISO_8859_1),
                 signature.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /**
-     * Signing keys that were derived before: four of the five HMACs of a request are the same all day. Only scopes whose
-     * signature was right are kept, so that nobody fills this who has no key.
+     * Caches derived signing keys, since four of a request's five HMACs are the same all day. Only verified scopes are
+     * cached, so unauthenticated clients cannot fill the cache.
      */
     static final class Cache {
-        /** More keys than sign within a day; past it, they are derived again. */
+        /** Exceeds the number of keys used in a day. A full cache is cleared. */
         private static final int MOST = 1024;
 
         private final Map<SignatureClaim.Scope, Derived> kept = new ConcurrentHashMap<>();
 
-        /** The secret too, since it may be replaced under the same id. */
+        /** A signing key with its source secret, which may be replaced under the same key ID. */
         private record Derived(Secret from, SigningKey key) {}
 
         SigningKey of(AccessKey key, SignatureClaim.Scope scope) {

@@ -14,12 +14,12 @@ import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 
 /**
- * Takes a body out of its {@code aws-chunked} frames. Bytes of a signed chunk are handed on as they come, but the last
- * of them, and with it the next chunk or the end, only after the chunk's signature was verified. A body that ends
- * early, goes on past its end, or has not the announced length never reaches its end.
+ * Decodes an {@code aws-chunked} body. A signed chunk is streamed, but its last bytes are returned only after its
+ * signature is verified. A body that is truncated, has trailing bytes or differs from its declared length fails instead
+ * of reaching end of stream.
  */
 final class AwsChunkedReader implements BodyReader {
-    /** S3's least size of a signed chunk but the last one; it keeps a client from costing us an HMAC a byte. */
+    /** S3's minimum size of every signed chunk but the last. It stops a client from costing one HMAC per byte. */
     static final int MIN_SIGNED_CHUNK = 8192;
 
     private final LineBuffer in;
@@ -66,7 +66,7 @@ final class AwsChunkedReader implements BodyReader {
         return count;
     }
 
-    /** The value of the announced trailer; asked for after the end was reached. */
+    /** Returns the trailer's checksum, once the whole body has been read. */
     Optional<byte[]> trailer() {
         return trailer;
     }
@@ -127,7 +127,7 @@ final class AwsChunkedReader implements BodyReader {
 
     /** The line before a chunk. {@code signature} is empty where chunks are not signed. */
     private record ChunkHeader(long size, String signature) {
-        /** Nine hex digits hold 5 GiB, the most that one body may have. */
+        /** Nine hex digits cover the maximum body size of 5 GiB. */
         private static final Pattern SIGNED = Pattern.compile("([0-9a-fA-F]{1,9});chunk-signature=([0-9a-f]{64})");
         private static final Pattern UNSIGNED = Pattern.compile("([0-9a-fA-F]{1,9})()");
 

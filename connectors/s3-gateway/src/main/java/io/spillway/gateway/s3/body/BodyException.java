@@ -5,7 +5,7 @@ import java.io.IOException;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 
-/** A fault in a body, which passes through the store as an IOException and is answered by the error inside. */
+/** An invalid request body. It passes through the store as an IOException, and the client gets the wrapped error. */
 public final class BodyException extends IOException {
     private final transient S3Exception error;
 

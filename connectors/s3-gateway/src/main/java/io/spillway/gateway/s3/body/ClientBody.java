@@ -24,7 +24,7 @@ import io.spillway.gateway.s3.request.Headers;
 /** The body of a verified request, as the store reads it. */
 public final class ClientBody implements ObjectSource {
     private static final int FIRST_PIECE = 8 << 10;
-    /** The body, what is parsed of it, and the answer, where a character of a key can become six. */
+    /** Covers the body, its parsed form and the response, where escaping can turn one character into six. */
     private static final int HEAP_PER_BYTE = 8;
 
     private final BodyReader reader;
@@ -50,12 +50,12 @@ public final class ClientBody implements ObjectSource {
         return open(request, raw, ExpectedChecksums.of(request.head().headers()));
     }
 
-    /** The same, where the checksum headers of the request do not tell of its body. */
+    /** Opens a body that the request's checksum headers do not describe, and so ignores them. */
     public static ClientBody openUnchecked(VerifiedRequest request, BodyReader raw) throws S3Exception {
         return open(request, raw, ExpectedChecksums.NONE);
     }
 
-    /** Marks it as the file of a form. */
+    /** Marks this body as the file of a form upload. */
     public ClientBody inForm() {
         form = true;
         return this;
@@ -126,10 +126,10 @@ public final class ClientBody implements ObjectSource {
     }
 
     /**
-     * The whole body, its checksums verified here, for a request whose body does not go to the store. Memory is taken for
-     * what has come, not for what is announced.
+     * Reads a body that is not for the store into memory, and verifies its checksums. Memory grows with the bytes
+     * received, not the declared length.
      *
-     * @param heap holds afterwards what the body, its parsed form and the answer about it may need
+     * @param heap on return, reserves enough for the body, its parsed form and the response
      */
     public byte[] readSmall(int limit, HeapBudget.Share heap) throws S3Exception, IOException {
         requireAtMost(length.orElse(0), limit);
@@ -189,7 +189,7 @@ public final class ClientBody implements ObjectSource {
         return expected;
     }
 
-    /** A body whose SHA-256 was signed; its end is not reached unless the hash is right. */
+    /** Reads a body with a signed SHA-256, and fails at the end if the hash differs. */
     static final class HashedReader implements BodyReader {
         private final BodyReader raw;
         private final byte[] expected;

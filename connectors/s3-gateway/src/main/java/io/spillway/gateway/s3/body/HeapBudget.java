@@ -10,8 +10,8 @@ import io.spillway.gateway.s3.error.StoreErrors;
 import io.spillway.gateway.s3.fair.FairShares;
 
 /**
- * The heap that documents may take, of all requests together: bodies that are read whole, and answers in XML. No account
- * can take all of it. The bytes of objects do not pass through the heap and need none of it.
+ * Limits the total heap used by buffered request bodies and XML responses. No account can take all of it. Object data
+ * bypasses the heap and is not counted.
  */
 public final class HeapBudget {
     private static final int UNIT = 1 << 10;
@@ -19,15 +19,15 @@ public final class HeapBudget {
     private final FairShares units;
     private final Duration patience;
 
-    /** @param patience how long a request waits for others to give back, before it is told to slow down */
+    /** @param patience how long a request waits for memory before it fails with SlowDown */
     public HeapBudget(long bytes, Duration patience) {
-        // A quarter more is kept for accounts that have next to nothing: a listing or a delete of ordinary keys.
+        // An extra quarter is reserved for accounts that use very little, such as one ordinary listing or delete.
         int all = Math.clamp(bytes * 4 / 5 / UNIT, 1, Integer.MAX_VALUE / 4);
         this.units = new FairShares(all, Math.ceilDiv(all, 64));
         this.patience = patience;
     }
 
-    /** What one request holds; for one thread. */
+    /** The memory reserved by one request. It is not thread-safe. */
     public final class Share implements AutoCloseable {
         private final AccountName account;
         private int held;
@@ -37,9 +37,9 @@ public final class HeapBudget {
         }
 
         /**
-         * Holds at least so many bytes from now on. A request that needs more than an account can have gets that.
+         * Grows the reservation to at least this many bytes, capped at an account's maximum.
          *
-         * @throws S3Exception if others do not give back in time
+         * @throws S3Exception if the memory does not become free in time
          */
         public void hold(long bytes) throws S3Exception, IOException {
             int wanted = units(bytes);
@@ -49,7 +49,7 @@ public final class HeapBudget {
             }
         }
 
-        /** Holds at most so many bytes from now on. */
+        /** Shrinks the reservation to at most this many bytes. */
         public void keep(long bytes) {
             int wanted = units(bytes);
             if (wanted < held) {
@@ -69,7 +69,7 @@ public final class HeapBudget {
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new IOException("interrupted while waiting for memory, since the gateway closes", e);
+                throw new IOException("interrupted while waiting for memory: the gateway is shutting down", e);
             }
         }
 

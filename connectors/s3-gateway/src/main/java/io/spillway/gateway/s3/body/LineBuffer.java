@@ -5,9 +5,9 @@ import java.nio.ByteBuffer;
 
 import io.spillway.gateway.s3.error.S3ErrorCode;
 
-/** Reads the lines between the chunks of a body, and the chunks' bytes past what the lines made it read ahead. */
+/** A buffered reader for the framing lines and chunk data of an {@code aws-chunked} body. */
 final class LineBuffer {
-    /** The longest line is a trailer with a checksum or a signature; one over this is no such line. */
+    /** Fits the longest valid line, a trailer with a checksum or signature. */
     static final int MAX_LINE = 512;
 
     private final BodyReader raw;
@@ -33,7 +33,7 @@ final class LineBuffer {
         }
     }
 
-    /** At least one and at most {@code limit} bytes of a chunk. */
+    /** Reads between one and {@code limit} bytes of a chunk. */
     int bytes(ByteBuffer target, long limit) throws IOException {
         int most = (int) Math.min(limit, target.remaining());
         if (ahead.hasRemaining()) {

@@ -16,7 +16,7 @@ final class Trailer {
 
     private Trailer() {}
 
-    /** The announced checksum's bytes, if one was announced; whatever else stands there is refused. */
+    /** Returns the declared checksum, if any, and rejects any other trailer. */
     static Optional<byte[]> read(LineBuffer lines, Optional<ChecksumAlgorithm> announced,
             Optional<ChunkSignatures> signatures) throws IOException {
         Optional<byte[]> value = Optional.empty();
@@ -31,7 +31,7 @@ final class Trailer {
             verify(signatures.get(), canonical, value(lines.line(), SIGNATURE));
         }
         if (!lines.line().isEmpty()) {
-            throw malformed("it holds more than was announced");
+            throw malformed("it contains undeclared headers");
         }
         return value;
     }

@@ -228,7 +228,7 @@ public final class Buckets {
         }
     }
 
-    /** The figures tell of the account's quota, so other accounts do not get them. */
+    /** The figures reveal the account's quota, so other accounts may not read them. */
     public S3Response capacity(S3Call call) throws S3Exception, ObjectStoreException {
         containers.statContainer(call.context(), call.bucket());
         if (!call.owner().equals(call.account())) {

@@ -41,7 +41,7 @@ public final class ChecksumNames {
                         + "it is one of " + ADDITIONAL));
     }
 
-    /** The bytes of a value in base64; anything that is not exactly one of the algorithm's length is refused. */
+    /** Decodes a base64 checksum, and rejects one of the wrong length. */
     public static byte[] decode(ChecksumAlgorithm algorithm, String name, String value) throws S3Exception {
         byte[] bytes;
         try {
@@ -55,7 +55,7 @@ public final class ChecksumNames {
         return bytes;
     }
 
-    /** The value as S3 answers it; that of a composite checksum names the number of parts. */
+    /** Formats a checksum for a response. A composite checksum ends with the number of parts. */
     public static String encode(Checksum checksum, int parts) {
         String value = Base64.getEncoder().encodeToString(checksum.bytes());
         return switch (checksum.kind()) {

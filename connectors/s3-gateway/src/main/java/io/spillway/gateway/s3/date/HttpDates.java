@@ -12,7 +12,7 @@ import java.util.Optional;
 
 import io.netty.handler.codec.DateFormatter;
 
-/** Times as headers and as XML write them. */
+/** Formats and parses the timestamps of headers and XML. */
 public final class HttpDates {
     private static final DateTimeFormatter HEADER = DateTimeFormatter
             .ofPattern("EEE, dd MMM uuuu HH:mm:ss 'GMT'", Locale.US).withZone(ZoneOffset.UTC);
@@ -28,7 +28,10 @@ public final class HttpDates {
         return XML.format(instant);
     }
 
-    /** The time in a conditional header; empty if it is none, since HTTP says that such a header is passed over. */
+    /**
+     * Parses the date of a conditional header. Returns empty if it is invalid, since HTTP says to ignore the header
+     * then.
+     */
     public static Optional<Instant> parse(String text) {
         try {
             return Optional.of(ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant());
@@ -37,7 +40,7 @@ public final class HttpDates {
         }
     }
 
-    /** Also accepts the obsolete formats of RFC 850 and asctime. */
+    /** Parses an HTTP date, including the obsolete RFC 850 and asctime formats. */
     public static Optional<Instant> parseAnyFormat(String text) {
         return Optional.ofNullable(DateFormatter.parseHttpDate(text)).map(Date::toInstant);
     }

@@ -1,4 +1,4 @@
-/** Times as S3's headers and documents write them. Errors need them too, so they stand below everything else. */
+/** Timestamp formats of S3 headers and documents. Errors use them too, so this package depends on no other. */
 @NullMarked
 package io.spillway.gateway.s3.date;
 

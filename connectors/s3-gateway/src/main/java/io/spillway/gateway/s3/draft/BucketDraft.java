@@ -48,7 +48,7 @@ public final class BucketDraft {
     private final DraftSettings settings;
     private final Operations operations;
 
-    /** What settings may refer to, including what does not exist yet. */
+    /** Looks up the resources that bucket settings may refer to, including those yet to be created. */
     public interface Expected {
         boolean hasAccount(AccountName account);
 

@@ -63,7 +63,7 @@ public enum S3ErrorCode {
     NO_SUCH_UPLOAD("NoSuchUpload", 404), //
     NO_SUCH_VERSION("NoSuchVersion", 404), //
     NOT_IMPLEMENTED("NotImplemented", 501), //
-    /** The bytes have to be restored from an archive class first, or are in none and cannot be restored. */
+    /** The bucket's versioning state or an unfinished upgrade does not allow the request. */
     INVALID_BUCKET_STATE("InvalidBucketState", 409), //
     INVALID_RETENTION_PERIOD("InvalidRetentionPeriod", 400), //
     NO_SUCH_OBJECT_LOCK_CONFIGURATION("NoSuchObjectLockConfiguration", 404), //
@@ -107,7 +107,7 @@ public enum S3ErrorCode {
         this.status = status;
     }
 
-    /** As it stands in the XML. */
+    /** Returns the code as it appears in the error XML. */
     public String code() {
         return code;
     }

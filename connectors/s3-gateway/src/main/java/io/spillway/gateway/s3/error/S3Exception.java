@@ -26,12 +26,12 @@ public final class S3Exception extends Exception {
         this.headers = headers;
     }
 
-    /** The same error with one more element in its XML. */
+    /** Returns a copy with an additional XML element. */
     public S3Exception detail(String element, String value) {
         return new S3Exception(code, text(), with(details, element, value), headers);
     }
 
-    /** The same error with one more header beside it. */
+    /** Returns a copy with an additional response header. */
     public S3Exception header(String name, String value) {
         return new S3Exception(code, text(), details, with(headers, name, value));
     }
@@ -48,7 +48,7 @@ public final class S3Exception extends Exception {
         return headers;
     }
 
-    /** The header, parameter or argument that was refused, if it was one. */
+    /** Returns the name of the rejected header, parameter or argument, if any. */
     public Optional<String> refused() {
         return REFUSED.stream().filter(details::containsKey).map(details::get).findFirst();
     }
@@ -61,7 +61,6 @@ public final class S3Exception extends Exception {
         return new S3Exception(S3ErrorCode.NOT_IMPLEMENTED, what + " is not implemented");
     }
 
-    /** An argument that the client can put right. */
     public static S3Exception invalidArgument(String name, String value, String message) {
         return new S3Exception(S3ErrorCode.INVALID_ARGUMENT, message).detail("ArgumentName", name)
                 .detail("ArgumentValue", value);

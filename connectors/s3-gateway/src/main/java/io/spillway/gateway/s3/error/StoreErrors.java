@@ -14,12 +14,15 @@ import org.slf4j.LoggerFactory;
 /** The one place where the store's exceptions become errors of S3. */
 public final class StoreErrors {
     private static final Logger LOG = LoggerFactory.getLogger(StoreErrors.class);
-    /** A cause that clients do not get goes to the log, once a minute. */
+    /** Causes that are hidden from clients are logged at most once a minute. */
     private static final AtomicLong LOGGED = new AtomicLong(Long.MIN_VALUE);
 
     private StoreErrors() {}
 
-    /** For a request that named no version, and lost the one that it had found. Clients would take "no such version" for a missing object. */
+    /**
+     * Returns a retryable error for a request without a version ID whose object was replaced meanwhile. Clients would
+     * take "no such version" for a missing object.
+     */
     public static ObjectStoreException replaced(ObjectStoreException.NoSuchVersion cause) {
         return new ObjectStoreException.Unavailable("the object was overwritten or deleted during the request",
                 Duration.ofSeconds(1), cause);
@@ -27,7 +30,7 @@ public final class StoreErrors {
 
     public static S3Exception translate(ObjectStoreException e) {
         return switch (e) {
-            // As S3 answers when the key of an object is gone.
+            // S3 responds this way when an object's encryption key is gone.
             case ObjectStoreException.Shredded _ -> error(S3ErrorCode.ACCESS_DENIED, e);
             case ObjectStoreException.Unavailable unavailable ->
                 retryLater(S3ErrorCode.SERVICE_UNAVAILABLE, text(e), unavailable.retryAfter());
@@ -50,7 +53,7 @@ public final class StoreErrors {
                             HttpDates.header(there.marker().modified()));
             case ObjectStoreException.NoSuchVersion _ -> error(S3ErrorCode.NO_SUCH_VERSION, e);
             case ObjectStoreException.NoSuchUpload _ -> error(S3ErrorCode.NO_SUCH_UPLOAD, e);
-            // The resource's owner stays unsaid: a caller who may not read it may not learn whose it is.
+            // The message omits the owner, which an unauthorised caller must not learn.
             case ObjectStoreException.AccessDenied _ -> new S3Exception(S3ErrorCode.ACCESS_DENIED, "Access Denied");
             case ObjectStoreException.BeyondKeyRights _,ObjectStoreException.ReadOnly _ ->
                 error(S3ErrorCode.ACCESS_DENIED, e);
@@ -97,7 +100,7 @@ public final class StoreErrors {
         return error.header("x-amz-delete-marker", "true").header("x-amz-version-id", marker.id().toString());
     }
 
-    /** A 503 that says when to come back, in whole seconds and at least one. */
+    /** Returns a 503 with Retry-After in whole seconds, at least one. */
     public static S3Exception retryLater(S3ErrorCode code, String message, Duration after) {
         long seconds = Math.max(1, after.plusMillis(999).toSeconds());
         return new S3Exception(code, message).header("retry-after", Long.toString(seconds));

@@ -1,7 +1,4 @@
-/**
- * What the gateway answers instead of a result: S3's error codes with their statuses, and the one mapping of the
- * store's exceptions to them. Nothing here knows how an error is written to the wire.
- */
+/** S3's error codes and statuses, and the mapping of store exceptions to them. Errors are serialised elsewhere. */
 @NullMarked
 package io.spillway.gateway.s3.error;
 

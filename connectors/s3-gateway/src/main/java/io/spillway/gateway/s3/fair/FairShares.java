@@ -10,20 +10,20 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Units of something scarce, shared between accounts. An account gets another unit while it has less than {@value #SHARE}
- * times as many as are free. So one that takes all it can gets three quarters, the next account still finds three quarters
- * of the rest, and so on: the dynamic thresholds by which switches share their buffers (Choudhury and Hahne, 1998). For
- * accounts that have next to nothing there are a quarter more units, so that those who hold on to theirs cannot lock others
- * out. Of those who wait, the account with the fewest units comes first. Any value with equality can stand for an account.
+ * A semaphore that shares its units fairly between accounts. An account gets another unit while it holds fewer than
+ * {@value #SHARE} times the free units. A greedy account thus gets three quarters, the next three quarters of the rest,
+ * and so on: the dynamic thresholds of switch buffers (Choudhury and Hahne, 1998). An extra quarter is reserved for
+ * accounts that hold very little, so they cannot be starved. The waiting account with the fewest units goes first. Any
+ * value with equality can identify an account.
  */
 public final class FairShares {
     private static final int SHARE = 3;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<Object, Integer> held = new HashMap<>();
-    /** In the order in which they came; as many as there are connections at most. */
+    /** The waiters in arrival order, at most one per connection. */
     private final Set<Waiting> waiting = new LinkedHashSet<>();
-    /** Below zero while accounts with next to nothing have taken some of the units that are kept for them. */
+    /** The free units; negative while reserved units are in use. */
     private int free;
     private final int kept;
     private final int least;
@@ -42,7 +42,7 @@ public final class FairShares {
         }
     }
 
-    /** @param least what an account gets although others hold everything, while the units that are kept for that last */
+    /** @param least the units that each account is guaranteed while the reserve lasts */
     public FairShares(int units, int least) {
         free = units;
         kept = units / 4;
@@ -50,12 +50,12 @@ public final class FairShares {
         most = Math.ceilDiv(units * SHARE, SHARE + 1);
     }
 
-    /** What an account gets that is alone. Whoever wants more waits in vain. */
+    /** Returns the maximum units of one account. A larger request times out. */
     public int most() {
         return most;
     }
 
-    /** Answers whether so many units were taken, all of them, which {@link #giveBack} gives back. */
+    /** Acquires all the units or none, and returns false on timeout. Release them with {@link #giveBack}. */
     public boolean take(Object account, int units, Duration patience) throws InterruptedException {
         lock.lock();
         try {
@@ -97,7 +97,7 @@ public final class FairShares {
         return held.getOrDefault(account, 0);
     }
 
-    /** Asked of the last of the units, when the account has the others already. */
+    /** Applies the threshold to the last requested unit, as if the account already held the others. */
     private boolean mayTake(Object account, int units) {
         int has = held(account) + units - 1;
         int left = free - units + 1;

@@ -1,4 +1,4 @@
-/** What accounts share while they use the gateway, so that none can take all of it. */
+/** Fair sharing of gateway resources between accounts. */
 @NullMarked
 package io.spillway.gateway.s3.fair;
 

@@ -6,11 +6,11 @@ import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 
 /**
- * The headers of a request, which may have only so many lines. Netty itself bounds their bytes alone, and a line of two
- * bytes takes a hundred in memory: thousands of them, sent on many connections and never ended, would fill the heap.
+ * Request headers with a limit on the number of lines. Netty limits only their bytes, and a two-byte line takes a
+ * hundred in memory, so unfinished requests on many connections could fill the heap.
  */
 public final class BoundedHeaders extends DefaultHttpHeaders {
-    /** For a decoder, which refuses a request at the first line that is too many. */
+    /** Makes a decoder reject a request at the first header line over the limit. */
     public static final HttpHeadersFactory FACTORY = new HttpHeadersFactory() {
         @Override
         public HttpHeaders newHeaders() {

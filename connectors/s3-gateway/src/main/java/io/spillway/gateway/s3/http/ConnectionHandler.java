@@ -27,15 +27,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection, on its event loop: takes a request, starts its thread, passes pieces of its body on when they are
- * asked for, and takes the next request only after the answer to this one. What the decoder made beyond that, of the
- * one receive buffer that it was given, waits here; the rest waits in the socket.
+ * Handles one connection on its event loop: starts a thread for each request, delivers its body on demand, and reads
+ * the next request only after the response. Further messages decoded from the same receive buffer are queued here; the
+ * rest stays in the socket.
  */
 final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
     /**
-     * Messages that may wait. One receive buffer of bytes decodes to thousands of tiny requests or chunks, each far larger
-     * in memory than on the wire; no S3 client sends such.
+     * Limits queued messages. One receive buffer can decode to thousands of tiny requests or chunks, each far larger in
+     * memory than on the wire; no S3 client sends those.
      */
     private static final int MAX_WAITING = 1024;
     private static final int MAX_WAITING_REQUESTS = 256;
@@ -47,7 +47,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private final OpenConnections.Connection connection;
     private final HeadDeadline deadline;
     private final ReceiveBuffers receive;
-    /** Answers a request, and tells whether the connection may serve another. */
+    /** Serves a request, and returns whether the connection can be reused. */
     private final Predicate<Exchange> runner;
     private final Executor threads;
     private final GatewayLimits limits;
@@ -56,18 +56,18 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private int waitingRequests;
     private boolean overrun;
     private State state = State.WAITING;
-    /** Whether one more message is asked for and has not come. */
+    /** Whether a message has been requested and not yet delivered. */
     private boolean wanting;
     private Optional<IncomingBody> body = Optional.empty();
 
     private enum State {
-        /** For a request. */
+        /** The connection is waiting for a request. */
         WAITING,
         /** A request is in progress. */
         SERVING,
-        /** The answer is sent; the rest of a short body is read and dropped before the next request. */
+        /** The response is sent, and the rest of a short body is being discarded before the next request. */
         SKIPPING,
-        /** The answer is sent and ours is the last word; what still comes is dropped until the client has closed. */
+        /** The final response is sent, and input is discarded until the client closes. */
         LINGERING
     }
 
@@ -106,12 +106,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
         if (wanting) {
-            // What came was only a part of a message.
+            // Only part of a message has arrived.
             read(ctx);
         }
     }
 
-    /** Asks for one more message; as a task, so that a run of small ones does not run deep into the stack. */
+    /** Requests the next message in a separate task, so that many small messages cannot overflow the stack. */
     private void readNext(ChannelHandlerContext ctx) {
         wanting = true;
         ctx.executor().execute(() -> {
@@ -174,7 +174,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                 incoming, closing);
         threads.execute(() -> serve(ctx, exchange));
         if (request instanceof LastHttpContent whole) {
-            // A request that could not be read comes whole.
+            // The decoder delivers a malformed request as a single message.
             incoming.offer(whole.content(), true);
         } else if (!continueExpected) {
             incoming.prefetch();
@@ -216,7 +216,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         if (!ctx.channel().isWritable()) {
-            // Answers without a body are not waited for, and this client goes on asking and takes none.
+            // Writes of bodiless responses are not awaited, and this client keeps sending requests without reading
+            // responses.
             var _ = ctx.close();
             return;
         }
@@ -232,14 +233,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Ends our side and goes on reading for a while: closing at once with bytes unread would reset the connection, and
-     * the client might lose the answer that tells it why.
+     * Half-closes the connection and keeps reading for a while. Closing with unread bytes would reset it, and the
+     * client might lose the error response.
      */
     private void linger(ChannelHandlerContext ctx, long seconds) {
         state = State.LINGERING;
         SslHandler tls = ctx.pipeline().get(SslHandler.class);
         if (tls != null) {
-            // Says that the answer was whole; the socket itself is closed below.
+            // The TLS close_notify marks the response as complete; the socket is closed below.
             var _ = tls.closeOutbound();
         } else if (ctx.channel() instanceof DuplexChannel duplex) {
             var _ = duplex.shutdownOutput();
@@ -265,7 +266,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         readNext(ctx);
     }
 
-    /** Called when the gateway closes: a connection that serves nobody goes now, the others after their answer. */
+    /** At shutdown, closes an idle connection now. Busy connections close after their response. */
     void closeIfIdle(ChannelHandlerContext ctx) {
         if (state == State.WAITING) {
             var _ = ctx.close();
@@ -276,7 +277,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        body.ifPresent(incoming -> incoming.fail(new EOFException("the client went away within its request")));
+        body.ifPresent(incoming -> incoming.fail(new EOFException("the client disconnected during its request")));
         waiting.forEach(ReferenceCountUtil::release);
         waiting.clear();
         ctx.fireChannelInactive();
@@ -284,7 +285,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        // A reset by the client, a client that speaks no TLS, or a defect: either way this connection is of no use any more.
+        // After a client reset, a TLS failure or a bug, the connection is unusable.
         if (cause instanceof IOException || cause.getCause() instanceof IOException) {
             LOG.debug("a connection failed: {}", cause.getMessage());
         } else {

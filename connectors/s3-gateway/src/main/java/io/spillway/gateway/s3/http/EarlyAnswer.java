@@ -14,8 +14,8 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.spillway.cluster.api.object.PendingVersion;
 
 /**
- * Begins the answer to an operation that takes long before its outcome is known, so that the client does not give up on it.
- * As S3 does, it says 200 and sends white space; an error that shows later stands in the document.
+ * Keeps a client from timing out during a long operation. Like S3, it sends status 200 and then white space; a later
+ * error goes in the response body.
  */
 final class EarlyAnswer {
     /** The AWS SDK for C++, and with it pyarrow, gives up after three seconds without a byte. */
@@ -46,7 +46,7 @@ final class EarlyAnswer {
         this.id = id;
     }
 
-    /** Waits beside the operation, which goes on in the caller's thread. */
+    /** Starts the keep-alive thread, while the operation continues on the caller's thread. */
     static EarlyAnswer await(Exchange exchange, ResponseWriter writer, ResponseHeads heads, String id,
             PendingVersion version) {
         EarlyAnswer answer = new EarlyAnswer(exchange, writer, heads, id, version);
@@ -63,7 +63,7 @@ final class EarlyAnswer {
                 }
             }
         } catch (IOException _) {
-            // The client went away. The operation goes on, and its end meets the same failure.
+            // The client disconnected. The operation continues, and its final write fails the same way.
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
@@ -84,7 +84,7 @@ final class EarlyAnswer {
         writer.write(Optional.of(head), DECLARATION, false);
     }
 
-    /** The operation has ended: nothing more is written but by the caller. Answers whether the answer has begun. */
+    /** Stops sending white space, and returns whether the response has started. */
     boolean end() {
         lock.lock();
         try {
@@ -96,12 +96,12 @@ final class EarlyAnswer {
         }
     }
 
-    /** Ends it, and answers whether it has named another version than the operation created. */
+    /** Stops sending white space, and returns whether the version ID already sent differs from the one created. */
     boolean contradicts(Map<String, String> headers) {
         return end() && sentVersion.filter(sent -> !sent.equals(headers.get(VERSION_ID))).isPresent();
     }
 
-    /** Writes the document behind what was sent, and answers whether the connection may serve another request. */
+    /** Writes the rest of the document, and returns whether the connection can be reused. */
     boolean finish(byte[] document) throws IOException {
         int start = 0;
         while (document[start] != '>') {

@@ -17,13 +17,13 @@ import io.spillway.gateway.s3.request.Headers;
 import io.spillway.gateway.s3.request.RequestHead;
 
 /**
- * One request and its connection, as the virtual thread has them that answers it.
+ * A request and its connection, as seen by the virtual thread that serves it.
  *
- * @param closing whether the gateway is closing, so that the connection ends with the answer
+ * @param closing whether the gateway is shutting down, so that the connection closes after the response
  */
 record Exchange(Channel channel, OpenConnections.Connection connection, HttpRequest request, IncomingBody body,
         Closing closing) {
-    /** A rest of a body up to this is read and dropped to save the connection; a longer one costs more than a new one. */
+    /** An unread body up to this size is discarded to keep the connection; beyond it, reconnecting is cheaper. */
     private static final long MAX_DROPPED = 64 << 10;
 
     interface Closing {
@@ -34,7 +34,7 @@ record Exchange(Channel channel, OpenConnections.Connection connection, HttpRequ
         return request.method().name().equals("HEAD");
     }
 
-    /** Whether the connection can serve another request after the answer to this one. */
+    /** Returns whether the connection can be reused after this response. */
     boolean keepsAlive() {
         return HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess() && !closing.now()
                 && !body.isContinueExpected()

@@ -26,7 +26,7 @@ public interface Frontend {
     /** Default headers of every response, in place of S3's request IDs. */
     Map<String, String> commonHeaders(String requestId);
 
-    /** Words a failure of the server or the store. */
+    /** Builds this API's response to a server or store error. */
     S3Response error(S3Exception error);
 
     /** A status with its reason phrase. */

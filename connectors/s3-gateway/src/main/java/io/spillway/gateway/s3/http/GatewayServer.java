@@ -69,9 +69,9 @@ public final class GatewayServer implements AutoCloseable {
     private static final int ARENAS = Hardware.here().scale(2, 32, 128);
     private static final int BACKLOG = 1024;
 
-    /** What stands behind the network. */
+    /** The request handling that the server delegates to. */
     public interface Operations {
-        /** Looks at the signature; quick, and before any byte of the body is asked for. */
+        /** Verifies the signature before any of the body is read. It must be fast. */
         VerifiedRequest verify(RequestHead head) throws S3Exception;
 
         /** Reads and verifies the fields of a form upload; empty for any other request. */
@@ -80,17 +80,17 @@ public final class GatewayServer implements AutoCloseable {
         /** Returns the CORS headers that any response to the request carries. */
         Map<String, String> corsHeaders(RequestHead head);
 
-        /** Finds out what a verified request asks for that came from an address; quick too. */
+        /** Determines the operation and resource of a verified request. It must be fast. */
         S3Call route(VerifiedRequest request, BodyReader body, HeapBudget.Share heap, String requestId,
                 InetAddress client) throws S3Exception;
 
-        /** Carries it out. Blocks. */
+        /** Executes the call, blocking until it has a response. */
         S3Response answer(S3Call call) throws S3Exception, ObjectStoreException, IOException;
 
-        /** The way in for another site. */
+        /** Returns the endpoint for site replication requests. */
         SiteDoor site();
 
-        /** Where requests to IAM and STS go. */
+        /** Returns the endpoint for IAM and STS requests. */
         IamEndpoint iam();
     }
 
@@ -103,7 +103,7 @@ public final class GatewayServer implements AutoCloseable {
     private final Optional<SslContext> tls;
     private final Channel listening;
     private final List<Channel> frontends = new CopyOnWriteArrayList<>();
-    // An allocator of our own: few arenas and no caches per thread, so that what it keeps is bounded and small.
+    // A private allocator with few arenas and no thread caches keeps pooled memory small and bounded.
     private final PooledByteBufAllocator buffers = new PooledByteBufAllocator(true, 0, ARENAS, PAGE, CHUNK_ORDER, 0, 0,
             false);
     private volatile boolean closing;
@@ -199,7 +199,7 @@ public final class GatewayServer implements AutoCloseable {
                 new ConnectionHandler(connection.get(), deadline, receive, api, threads, limits, () -> closing));
     }
 
-    /** Takes no more connections, lets running requests end within a bound, then closes what is left. */
+    /** Stops accepting connections, waits up to the close timeout for running requests, then closes all connections. */
     @Override
     public void close() {
         closing = true;
@@ -231,7 +231,7 @@ public final class GatewayServer implements AutoCloseable {
         protected void sanitizeHeadersBeforeEncode(HttpResponse head, boolean isAlwaysEmpty) {}
     }
 
-    /** Reads HTTP/1.1 requests within bounds, and refuses what two readers could read in two ways. */
+    /** Decodes HTTP/1.1 requests within size limits, and rejects ambiguous framing that allows request smuggling. */
     private static final class StrictRequestDecoder extends HttpRequestDecoder {
         StrictRequestDecoder(int maxPiece) {
             super(new HttpDecoderConfig().setMaxInitialLineLength(GatewayLimits.MAX_LINE)
@@ -245,7 +245,7 @@ public final class GatewayServer implements AutoCloseable {
             throw new IllegalArgumentException("both Content-Length and Transfer-Encoding");
         }
 
-        /** Called once per message when its headers are there; Netty itself minds framing only in part of the cases. */
+        /** Validates the framing once a message's headers are decoded, since Netty checks only some cases. */
         @Override
         protected boolean isContentAlwaysEmpty(HttpMessage message) {
             List<String> codings = message.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING);

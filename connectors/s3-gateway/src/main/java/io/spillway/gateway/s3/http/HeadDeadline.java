@@ -9,8 +9,8 @@ import io.netty.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes a connection that stays without a request for too long, and one whose request's head comes in too slowly.
- * Stands before the decoder, since it must see a head's first byte.
+ * Closes a connection that is idle too long or sends a request head too slowly. It precedes the decoder, to see the
+ * head's first byte.
  */
 final class HeadDeadline extends ChannelInboundHandlerAdapter {
     private final GatewayLimits limits;
@@ -18,11 +18,11 @@ final class HeadDeadline extends ChannelInboundHandlerAdapter {
     private @Nullable ScheduledFuture<?> timer;
 
     private enum State {
-        /** Between requests. */
+        /** The connection is between requests. */
         IDLE,
-        /** Some of a head has come. */
+        /** Part of a request head has arrived. */
         HEAD,
-        /** A request is in progress; its own time-outs hold. */
+        /** A request is in progress, and its own timeouts apply. */
         BUSY
     }
 

@@ -15,9 +15,9 @@ import io.spillway.gateway.s3.error.S3ErrorCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of one request between its connection's event loop, which puts pieces in, and the request's virtual thread,
- * which reads them. The event loop asks the socket for a piece only while fewer than {@value #CAPACITY} wait here, and
- * before anybody reads for a first one at most, since the request may have to wait for its turn.
+ * Passes a request body from the event loop to the request's virtual thread. The event loop reads the socket only while
+ * fewer than {@value #CAPACITY} pieces are queued. Until reading starts it queues at most one, since the request may
+ * have to wait for a slot.
  */
 final class IncomingBody implements BodyReader {
     /** Pieces are at most one receive buffer each; four keep the socket busy while the store writes one. */
@@ -34,17 +34,17 @@ final class IncomingBody implements BodyReader {
     private boolean asking;
     private long received;
     private Optional<IOException> failure = Optional.empty();
-    /** Of the reading thread alone. */
+    /** The piece being read. Only the reading thread uses it. */
     private @Nullable ByteBuf current;
     private boolean continueExpected;
     private boolean readsAhead = true;
 
-    /** What the body asks of its connection; both return at once. */
+    /** The body's calls to its connection; neither blocks. */
     interface Port {
         /** Asks the socket for one more piece. */
         void askForPiece();
 
-        /** Tells a client that waits with its body to go on. */
+        /** Sends 100 Continue to the client. */
         void sendContinue();
     }
 
@@ -55,9 +55,9 @@ final class IncomingBody implements BodyReader {
     }
 
     /**
-     * From the event loop; takes over the piece.
+     * Queues a piece and takes ownership of it. Called on the event loop.
      *
-     * @param last whether the body ends with it
+     * @param last whether it ends the body
      */
     void offer(ByteBuf piece, boolean last) {
         boolean more;
@@ -81,7 +81,7 @@ final class IncomingBody implements BodyReader {
         }
     }
 
-    /** From the event loop: the body will not be whole. Without effect once it is. */
+    /** Fails the body, unless it is already complete. Called on the event loop. */
     void fail(IOException reason) {
         lock.lock();
         try {
@@ -95,7 +95,7 @@ final class IncomingBody implements BodyReader {
         }
     }
 
-    /** Asks for the first piece before anybody reads, so that a small body is there when it is wanted. */
+    /** Requests the first piece early, so that a small body is ready when it is read. */
     void prefetch() {
         boolean more;
         lock.lock();
@@ -109,12 +109,12 @@ final class IncomingBody implements BodyReader {
         }
     }
 
-    /** For the reading thread. Without read-ahead, the body holds one small piece at a time. */
+    /** Turns read-ahead on or off, from the reading thread. Without it, the body buffers one small piece at a time. */
     void readAhead(boolean allowed) {
         readsAhead = allowed;
     }
 
-    /** Whether it is read, or dropped, as fast as it comes. */
+    /** Returns whether the body is being read or discarded as fast as it arrives. */
     boolean isBeingRead() {
         lock.lock();
         try {
@@ -124,7 +124,6 @@ final class IncomingBody implements BodyReader {
         }
     }
 
-    /** Bytes that have come so far. */
     long received() {
         lock.lock();
         try {
@@ -143,7 +142,7 @@ final class IncomingBody implements BodyReader {
         }
     }
 
-    /** Whether the client still waits for leave to send its body. */
+    /** Returns whether the client is still waiting for 100 Continue. */
     boolean isContinueExpected() {
         return continueExpected;
     }
@@ -172,7 +171,7 @@ final class IncomingBody implements BodyReader {
         return count;
     }
 
-    /** By the reading thread when it is done: what is left of the body, now and later, is dropped. */
+    /** Discards the queued and remaining body. The reading thread calls it when done. */
     void discard() {
         if (current != null) {
             current.release();
@@ -204,13 +203,13 @@ final class IncomingBody implements BodyReader {
             return piece;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while waiting for the client, since the gateway closes", e);
+            throw new IOException("interrupted while waiting for the client: the gateway is shutting down", e);
         } finally {
             lock.unlock();
         }
     }
 
-    /** Under the lock. */
+    /** The caller must hold the lock. */
     private void awaitPiece() throws BodyException, InterruptedException {
         long left = pace.patience();
         long start = pace.now();
@@ -237,7 +236,10 @@ final class IncomingBody implements BodyReader {
         }
     }
 
-    /** Under the lock: whether the caller must ask for a piece; one is asked for at a time. */
+    /**
+     * Returns whether the caller, which holds the lock, must request a piece. Only one request is outstanding at a
+     * time.
+     */
     private boolean claimRoom() {
         if (asking || ended || failure.isPresent() || pieces.size() >= (reading ? CAPACITY : 1)) {
             return false;

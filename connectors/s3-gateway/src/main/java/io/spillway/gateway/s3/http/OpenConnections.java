@@ -14,14 +14,13 @@ import java.util.function.Predicate;
 import io.netty.channel.Channel;
 
 /**
- * The open connections, and which of them makes room for a new one. Whoever has no request in progress may have to go:
- * first those that never signed a request, and among them who has been idle longest. So nobody locks others out by connections that
- * do nothing. Clients open a new connection by themselves when an idle one was closed.
+ * Limits open connections by evicting idle ones: unauthenticated connections first, and the longest idle among them.
+ * Idle connections therefore cannot lock other clients out. Clients reconnect automatically after an eviction.
  */
 final class OpenConnections {
-    /** The part of all places that the strangers of one address may have. */
+    /** Unauthenticated connections from one address may use a quarter of the limit. */
     private static final int STRANGERS_SHARE = 4;
-    /** Who has an IPv6 address has 2^64 of them. */
+    /** An IPv6 client controls a whole /64 network. */
     private static final int IPV6_NETWORK_BYTES = 8;
 
     private final int most;
@@ -29,11 +28,11 @@ final class OpenConnections {
     private final Set<Connection> open = ConcurrentHashMap.newKeySet();
     private final AtomicInteger count = new AtomicInteger();
 
-    /** One connection, as the event loop that has it and the threads of its requests see it. */
+    /** The state of a connection, shared by its event loop and request threads. */
     static final class Connection {
         private final Channel channel;
         private final InetSocketAddress client;
-        /** Whether a request on it is being carried out; one that waits for its turn may still have to go. */
+        /** Whether a request is executing. A connection whose request waits for a slot can still be evicted. */
         private volatile boolean busy;
         /** When it was opened, or its last request ended. */
         private volatile long idleSince = System.nanoTime();
@@ -57,7 +56,7 @@ final class OpenConnections {
             busy = false;
         }
 
-        /** A request on it had a true signature. */
+        /** Records that a request on this connection had a valid signature. */
         void known() {
             stranger = false;
         }
@@ -81,8 +80,8 @@ final class OpenConnections {
     }
 
     /**
-     * Takes a new connection in, if need be instead of another one; empty if all others are busy. One at a time, since those
-     * that come at once would not see each other, and more would get in than may.
+     * Admits a connection, evicting another if necessary; returns empty if all others are busy. It is synchronized so
+     * that concurrent admissions cannot exceed the limits.
      */
     synchronized Optional<Connection> admit(Channel channel) {
         Connection added = new Connection(channel);
@@ -104,7 +103,7 @@ final class OpenConnections {
         return Optional.of(added);
     }
 
-    /** Closes the one of these that has been idle longest. */
+    /** Closes the matching connection that has been idle longest. */
     private boolean closeOne(Predicate<Connection> which) {
         long now = System.nanoTime();
         Optional<Connection> longest = open.stream().filter(each -> !each.busy && which.test(each))

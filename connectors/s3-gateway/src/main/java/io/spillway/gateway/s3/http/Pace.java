@@ -3,10 +3,10 @@ package io.spillway.gateway.s3.http;
 import java.util.function.LongSupplier;
 
 /**
- * Whether a client keeps up with one body that it sends, or one answer that it takes. Every wait for it is a debt that
- * its bytes pay off at the least rate; a debt of the stall time is too much, and nothing is saved up. So n bytes keep a
- * request waiting for at most the stall time and n divided by the rate. The time that the store takes is not held
- * against the client. Used by the request's own thread.
+ * Enforces the minimum transfer rate on one request or response body. Time spent waiting for the client is a debt,
+ * which transferred bytes repay at the minimum rate, never below zero. The client times out when the debt reaches the
+ * stall timeout, so n bytes take at most that timeout plus n divided by the rate. Time in the store does not count.
+ * Only the request's thread uses it.
  */
 final class Pace {
     private static final double NANOS = 1e9;
@@ -28,7 +28,7 @@ final class Pace {
         return new Pace(limits, System::nanoTime);
     }
 
-    /** Nanoseconds for which the client may be waited for now; none is left if it is too slow. */
+    /** Returns how much longer to wait for the client; zero or less if it is too slow. */
     long patience() {
         return Math.min(stall - (long) debt, end - nanoTime.getAsLong());
     }
@@ -37,7 +37,6 @@ final class Pace {
         return nanoTime.getAsLong();
     }
 
-    /** The client was waited for since then. */
     void waitedSince(long start) {
         debt += nanoTime.getAsLong() - start;
     }
@@ -46,7 +45,7 @@ final class Pace {
         debt = Math.max(0, debt - bytes * nanosPerByte);
     }
 
-    /** What a client is told that was too slow, in the words of S3. */
+    /** Returns S3's message for RequestTimeout. */
     static String complaint() {
         return "Your socket connection to the server was not read from or written to within the timeout period. Idle"
                 + " connections will be closed.";

@@ -6,12 +6,11 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
 
 /**
- * The buffers that one connection reads its socket into: small ones for heads, and larger ones, by what comes, while
- * somebody reads a body. What waits unread is thereby small on every connection that serves nobody yet. Used by the
- * connection's event loop.
+ * Sizes a connection's receive buffers: small for request heads, and adaptive while a body is being read. Idle and
+ * queued connections thus buffer little. Only the event loop uses it.
  */
 final class ReceiveBuffers extends AdaptiveRecvByteBufAllocator {
-    /** The most bytes that one read of a socket takes, and so the size of a piece of a body. */
+    /** The maximum size of a socket read, and so of a body piece. */
     static final int MOST = 256 << 10;
     private static final int LEAST = 2048;
 
@@ -22,7 +21,6 @@ final class ReceiveBuffers extends AdaptiveRecvByteBufAllocator {
         maxMessagesPerRead(1);
     }
 
-    /** @param body whether somebody is reading a body */
     void reading(boolean body) {
         reading = body;
     }
@@ -32,7 +30,7 @@ final class ReceiveBuffers extends AdaptiveRecvByteBufAllocator {
         return new Bounded((ExtendedHandle) super.newHandle());
     }
 
-    /** Adapts as the handle does that it has, but not beyond what this moment allows. */
+    /** Caps the adaptive buffer size while no body is being read. */
     private final class Bounded extends DelegatingHandle implements ExtendedHandle {
         private final ExtendedHandle adaptive;
 

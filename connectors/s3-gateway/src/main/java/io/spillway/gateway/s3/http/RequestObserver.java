@@ -10,27 +10,27 @@ import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.gateway.s3.operation.S3Operation;
 import io.spillway.gateway.s3.request.RequestHead;
 
-/** Is told of every request once, when it is over: for the request log and for metrics. */
+/** Receives each finished request once, for the request log and metrics. */
 @FunctionalInterface
 public interface RequestObserver {
     RequestObserver NONE = _ -> {};
 
     /**
-     * Called on the request's own thread, after the last byte of the answer was handed to the system or the client went
-     * away. The client's next request on this connection waits for the return, so this must not block.
+     * Called on the request's thread after the response is written or the client disconnects. It must not block,
+     * because the connection's next request waits for it.
      */
     void ended(Request request);
 
     /**
-     * What became of one request.
+     * The outcome of a request.
      *
-     * @param id as the client has it in {@code x-amz-request-id}
-     * @param caller empty if the signature was refused
-     * @param operation empty if the request was refused before its operation was found; so are bucket and key
-     * @param status of the answer; {@value #NO_ANSWER} if the client went away before it
-     * @param received bytes of the request's body as they came, framing included
-     * @param sent bytes of the answer's body
-     * @param duration from the request's head to the answer's end
+     * @param id the value of {@code x-amz-request-id}
+     * @param caller empty if the request was not authenticated
+     * @param operation empty, like bucket and key, if the request failed before routing
+     * @param status the HTTP status; {@value #NO_ANSWER} if the client disconnected first
+     * @param received bytes of the request body, framing included
+     * @param sent bytes of the response body
+     * @param duration from the request's head to the end of the response
      * @param head present if the operation is; it holds signatures, which must not be logged
      */
     record Request(String id, Optional<Principal.AccountPrincipal> caller, Optional<S3Operation> operation,
@@ -42,12 +42,12 @@ public interface RequestObserver {
     /**
      * Why a request failed.
      *
-     * @param code of S3, such as {@code NoSuchKey}; {@value #CLIENT_GONE} if the client did not take part to the end
-     * @param refused the header, parameter or argument that was refused, if it was one
+     * @param code S3's code, such as {@code NoSuchKey}; {@value #CLIENT_GONE} if the client disconnected or stalled
+     * @param refused the rejected header, parameter or argument, if any
      */
     record Failure(String code, String message, Optional<String> refused) {
         public static final String CLIENT_GONE = "ClientGone";
-        /** The answer broke off after its head had left: the store or a disk failed, not the client. */
+        /** The store or a disk failed after the response headers were sent, so the response is truncated. */
         public static final String CUT_OFF = "CutOff";
     }
 }

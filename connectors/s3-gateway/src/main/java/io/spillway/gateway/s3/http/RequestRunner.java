@@ -37,12 +37,12 @@ import io.spillway.gateway.s3.request.RequestHead;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers one request at a time per connection, each on its own virtual thread. */
+/** Serves one request at a time per connection, each on its own virtual thread. */
 final class RequestRunner {
     private static final Logger LOG = LoggerFactory.getLogger(RequestRunner.class);
-    /** How long a verified request waits while too many others are in progress, before it is told to slow down. */
+    /** How long a verified request waits for a slot before it fails with SlowDown. */
     private static final Duration TURN = Duration.ofSeconds(5);
-    /** Odd, so that the products of counting up by one are all different (the golden ratio of SplitMix64). */
+    /** SplitMix64's golden ratio. It is odd, so multiplying a counter by it gives distinct IDs. */
     private static final long ID_STEP = 0x9e37_79b9_7f4a_7c15L;
 
     private final GatewayServer.Operations operations;
@@ -51,7 +51,7 @@ final class RequestRunner {
     private final ResponseHeads commonHeads;
     private final AtomicLong ids;
     private final FairShares places;
-    /** A target that hangs keeps its readers waiting, and nobody else. */
+    /** Reads from targets have separate slots, so that a hung target delays only its own readers. */
     private final FairShares remotePlaces;
     private final HeapBudget documents = new HeapBudget(Runtime.getRuntime().maxMemory() / 4, TURN);
     private final SiteEndpoint siteEndpoint = new SiteEndpoint(documents, TURN);
@@ -61,27 +61,30 @@ final class RequestRunner {
 
         this.limits = limits;
         this.commonHeads = new ResponseHeads(operations.site(), clock, Map.of());
-        // The ids never repeat within a process, and hardly between two.
+        // Request IDs never repeat within a process, and rarely across processes.
         this.ids = new AtomicLong(clock.millis() << 20);
         this.places = new FairShares(limits.requests(), 1);
         this.remotePlaces = new FairShares(limits.requests(), 1);
     }
 
-    /** Answers whether the connection may serve another request; a false one is to be closed. */
+    /** Serves the request, and returns whether the connection can be reused. */
     boolean run(Exchange exchange, Optional<Frontend> frontend, RequestObserver observer) {
         return new Run(exchange, frontend, observer).toItsEnd();
     }
 
     private record Turn(FairShares places, Object holder) {}
 
-    /** Each has a share of its own, so that the readers of a hung target leave places for other targets and the cache. */
+    /**
+     * Each account and target pair has its own share, so readers of a hung target leave slots for other targets and the
+     * cache.
+     */
     private record RemoteReader(AccountName account, Optional<String> target) {}
 
-    /** What a request was routed to. */
+    /** Holds the account, operation and resource that a request was routed to. */
     private record Target(AccountName account, S3Operation operation, Optional<ContainerName> bucket,
             Optional<ObjectKey> key, RequestHead head) {}
 
-    /** One request, from its head to the end of its answer. */
+    /** The state of one request, from its head to the end of its response. */
     private final class Run {
         private final Exchange exchange;
         private final Optional<Frontend> frontend;
@@ -92,10 +95,10 @@ final class RequestRunner {
         private ResponseHeads heads;
         private Optional<Principal.AccountPrincipal> caller = Optional.empty();
         private Optional<Target> target = Optional.empty();
-        /** Where this request has a place. */
+        /** The slot that this request holds. */
         private Optional<Turn> turn = Optional.empty();
         private Optional<RequestObserver.Failure> failure = Optional.empty();
-        /** Of the object that is read. */
+        /** The storage class of the object being read. */
         private String storageClass = "";
         private int status = RequestObserver.Request.NO_ANSWER;
         private boolean otherSite;
@@ -112,8 +115,8 @@ final class RequestRunner {
             try {
                 return answer();
             } catch (IOException e) {
-                // The client went away or stopped taking part: there is nobody to answer.
-                LOG.debug("request {} ended without an answer: {}", id, e.getMessage());
+                // The client disconnected or stalled, so no response can be sent.
+                LOG.debug("request {} ended without a response: {}", id, e.getMessage());
                 note(RequestObserver.Failure.CLIENT_GONE, String.valueOf(e.getMessage()), Optional.empty());
                 return false;
             } finally {
@@ -218,7 +221,7 @@ final class RequestRunner {
 
         private boolean answerSite() throws S3Exception, ObjectStoreException, IOException {
             SiteDoor.Visit visit = operations.site().admit(path(), authorization()).orElseThrow(
-                    () -> new S3Exception(S3ErrorCode.ACCESS_DENIED, "This is for another site, and you are none."));
+                    () -> new S3Exception(S3ErrorCode.ACCESS_DENIED, "This endpoint accepts only requests from the peer site."));
             otherSite = true;
             exchange.connection().known();
             return siteEndpoint.answer(exchange, visit, this::send);
@@ -239,7 +242,7 @@ final class RequestRunner {
             }
         }
 
-        /** Waits for a place here, without the one that the request has elsewhere. */
+        /** Releases the request's current slot, then waits for one in the given pool. */
         private void awaitTurn(FairShares here, Object holder) throws S3Exception, IOException {
             endTurn();
             try {
@@ -249,7 +252,7 @@ final class RequestRunner {
                 turn = Optional.of(new Turn(here, holder));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new IOException("interrupted while waiting for a turn, since the gateway closes", e);
+                throw new IOException("interrupted while waiting for a request slot: the gateway is shutting down", e);
             }
         }
 
@@ -258,7 +261,7 @@ final class RequestRunner {
             turn = Optional.empty();
         }
 
-        /** Carries it out, and holds no more memory then than the answer takes, however slowly the client reads it. */
+        /** Executes the call, then shrinks its memory reservation to the response, which the client may read slowly. */
         private S3Response answerTo(S3Call routed) throws S3Exception, ObjectStoreException, IOException {
             S3Response response = operations.answer(routed);
             routed.heap().keep(response.body() instanceof S3Response.Xml(byte[] document) ? document.length : 0);
@@ -272,11 +275,11 @@ final class RequestRunner {
             } catch (S3Exception | ObjectStoreException | IOException | RuntimeException e) {
                 throw e;
             } catch (Exception e) {
-                throw new AssertionError("answerTo declares no other exception", e);
+                throw new AssertionError("executeCall declares no other exception", e);
             }
         }
 
-        /** Carries out an operation that may take longer than clients wait for the first byte of an answer. */
+        /** Executes an operation that may outlast a client's timeout for the first response byte. */
         private boolean answerSoon(S3Call routed) throws S3Exception, ObjectStoreException, IOException {
             var version = new PendingVersion(routed.key());
             EarlyAnswer early = EarlyAnswer.await(exchange, writer, heads, id, version);
@@ -295,7 +298,7 @@ final class RequestRunner {
                         ? known
                         : StoreErrors.translate((ObjectStoreException) e);
                 if (error.code() == S3ErrorCode.SERVICE_UNAVAILABLE) {
-                    // The status says 200, and Java's SDK then tries again only for codes that S3 itself sends there.
+                    // After status 200, the Java SDK retries only the error codes that S3 itself sends there.
                     error = new S3Exception(S3ErrorCode.INTERNAL_ERROR, error.text());
                 }
                 note(error.code().code(), error.text(), error.refused());
@@ -338,7 +341,7 @@ final class RequestRunner {
 
         private boolean fail(S3Exception error) throws IOException {
             if (writer.isStarted()) {
-                LOG.warn("request {} ({}) was cut off in the middle of its answer: {}", id, path(), error.text());
+                LOG.warn("request {} ({}) failed after its response had started: {}", id, path(), error.text());
                 note(RequestObserver.Failure.CUT_OFF, error.text(), Optional.empty());
                 return false;
             }
@@ -354,18 +357,18 @@ final class RequestRunner {
                 return send(
                         frontend.isPresent() ? frontend.get().error(error) : ResponseHeads.error(error, path(), id));
             } catch (S3Exception | ObjectStoreException e) {
-                throw new IllegalStateException("an error's answer reads nothing from the store", e);
+                throw new IllegalStateException("an error response must not read from the store", e);
             }
         }
 
-        /** The first failure is the cause of what follows. */
+        /** Records only the first failure, since it causes the later ones. */
         private void note(String code, String message, Optional<String> refused) {
             if (failure.isEmpty()) {
                 failure = Optional.of(new RequestObserver.Failure(code, message, refused));
             }
         }
 
-        /** The other site calls all the time, and is no client. */
+        /** Notifies the observer, except of the peer site's frequent replication requests. */
         private void report() {
             if (otherSite) {
                 return;
@@ -381,7 +384,7 @@ final class RequestRunner {
             }
         }
 
-        /** Without the query, which may hold a presigned signature. */
+        /** Returns the path without the query, which may hold a presigned signature. */
         private String path() {
             String uri = exchange.request().uri();
             int question = uri.indexOf('?');

@@ -18,9 +18,9 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.xml.XmlOutput;
 
-/** The heads of answers, with the headers that every answer has. */
+/** Builds response heads, with the headers common to all responses. */
 final class ResponseHeads {
-    /** S3 names the host here; which of ours it was is nobody's business outside. */
+    /** S3 identifies the host here; a fixed value hides which node responded. */
     private static final String HOST_ID = "spillway";
 
     /** The Date header of the latest second. */
@@ -122,7 +122,7 @@ final class ResponseHeads {
         return copy;
     }
 
-    /** Of a document whose length shows at its end only. */
+    /** Returns the head of a chunked XML response. */
     HttpResponse ofUnknownLength(String requestId, boolean keepAlive) {
         HttpResponse head = head(S3Response.of(200), requestId, keepAlive);
         head.headers().remove(HttpHeaderNames.CONTENT_LENGTH).set(HttpHeaderNames.CONTENT_TYPE, "application/xml")
@@ -130,7 +130,7 @@ final class ResponseHeads {
         return head;
     }
 
-    /** The answer to a request that failed. */
+    /** Builds the error response. */
     static S3Response error(S3Exception error, String resource, String requestId) {
         if (error.code() == S3ErrorCode.NOT_MODIFIED) {
             return S3Response.of(error.code().status(), error.headers());

@@ -31,21 +31,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes one answer from its request's virtual thread, its body in pieces. Bytes that lie in a file are checked there and
- * sent out of it by the system; all others go through pooled direct buffers. At most {@value #IN_FLIGHT} pieces wait for
- * the client at once, and a client that takes them too slowly loses its connection.
+ * Writes one response in pieces from the request's virtual thread. Data in files is verified and sent zero-copy; other
+ * data goes through pooled direct buffers. At most {@value #IN_FLIGHT} pieces are in flight, and a client that reads
+ * too slowly is disconnected.
  */
 final class ResponseWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ResponseWriter.class);
-    /** One being filled, one being sent, one on its way between the threads. */
+    /** One piece is being filled, one sent, and one passed between the threads. */
     static final int IN_FLIGHT = 3;
-    /** For an answer of fewer bytes a second opening of the file costs more than their copy. */
+    /** For a smaller response, reopening the file costs more than copying the bytes. */
     private static final int LEAST_SENT_UNREAD = 64 << 10;
 
     private final Channel channel;
     private final Pace pace;
     private final Semaphore room = new Semaphore(IN_FLIGHT);
-    /** Bytes that the client has taken and that its pace has not been credited with. */
+    /** Bytes written to the socket but not yet reported to the stall detector. */
     private final AtomicInteger taken = new AtomicInteger();
     private volatile @Nullable Throwable failure;
     private boolean started;
@@ -57,8 +57,8 @@ final class ResponseWriter {
     }
 
     /**
-     * Writes an answer whose body is in memory, and returns when the socket has taken it. An answer without a body is not
-     * waited for, unless the connection ends with it.
+     * Writes an in-memory response and waits until the socket has accepted it. A bodiless response is awaited only if
+     * the connection closes after it.
      */
     void write(HttpResponse head, byte[] body) throws IOException {
         hand(Optional.of(head), body, true);
@@ -68,9 +68,9 @@ final class ResponseWriter {
     }
 
     /**
-     * Writes some of an answer, the head before its first bytes.
+     * Writes part of a response, preceded by the head if given.
      *
-     * @param last whether it ends with these; then this returns when the socket has taken all
+     * @param last whether this ends the response; if so, waits until the socket has accepted everything
      */
     void write(Optional<HttpResponse> head, byte[] bytes, boolean last) throws IOException {
         hand(head, bytes, last);
@@ -93,11 +93,11 @@ final class ResponseWriter {
     }
 
     /**
-     * Writes an answer with the bytes of an object, and returns when the socket has taken them. The first piece is
-     * checked before the head is written: an object whose first bytes are out of reach is still answered by an error.
+     * Streams an object and waits until the socket has accepted it. The first piece is verified before the head is
+     * written, so an unreadable object still gets an error response.
      */
     void write(HttpResponse head, ObjectContent content, long length) throws IOException, ObjectStoreException {
-        // What the system sends by itself cannot be encrypted.
+        // Zero-copy transfers cannot use TLS.
         boolean unread = length >= LEAST_SENT_UNREAD && channel.pipeline().get(SslHandler.class) == null;
         long left = length;
         do {
@@ -117,7 +117,7 @@ final class ResponseWriter {
         awaitAllSent();
     }
 
-    /** Some of a body. */
+    /** A piece of a response body. */
     private sealed interface Piece {
         int bytes();
 
@@ -165,12 +165,12 @@ final class ResponseWriter {
         }
     }
 
-    /** Whether some of an answer has left, so that no other can follow. */
+    /** Returns whether the response has started, so that no error response can replace it. */
     boolean isStarted() {
         return started;
     }
 
-    /** Bytes of the body that the client's side has taken, as far as this thread has heard. */
+    /** Returns the body bytes known to have been written to the socket. */
     long sent() {
         return sent;
     }
@@ -213,11 +213,11 @@ final class ResponseWriter {
         }
     }
 
-    /** Nobody else hears of a file that cannot be read any more between its check and its sending. */
+    /** Logs a file that became unreadable between verification and sending, which nothing else reports. */
     private void warnOfFile(Future<?> sent) {
         Throwable cause = sent.cause();
         if (cause != null && !isOfTheConnection(cause)) {
-            LOG.warn("an answer to {} was cut off, since its file could not be sent: {}", channel.remoteAddress(),
+            LOG.warn("a response to {} was truncated because its file could not be sent: {}", channel.remoteAddress(),
                     cause.getMessage());
         }
     }
@@ -239,7 +239,7 @@ final class ResponseWriter {
         long start = pace.now();
         try {
             if (patience <= 0 || !room.tryAcquire(patience, TimeUnit.NANOSECONDS)) {
-                throw new IOException("the client took the answer too slowly");
+                throw new IOException("the client read the response too slowly");
             }
             pace.waitedSince(start);
             int bytes = taken.getAndSet(0);
@@ -247,15 +247,15 @@ final class ResponseWriter {
             pace.moved(bytes);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while writing an answer, since the gateway closes", e);
+            throw new IOException("interrupted while writing a response: the gateway is shutting down", e);
         }
         Throwable failed = failure;
         if (failed != null) {
-            throw new IOException("the answer was not sent whole: " + failed.getMessage(), failed);
+            throw new IOException("the response was not sent completely: " + failed.getMessage(), failed);
         }
     }
 
-    /** Sends a stretch of a file by the system's own copy, where the transport has one, and closes the stretch then. */
+    /** Sends a file range zero-copy where the transport supports it, then releases the range. */
     private static final class StretchRegion extends DefaultFileRegion {
         private final FileStretch stretch;
 
@@ -264,7 +264,7 @@ final class ResponseWriter {
             this.stretch = stretch;
         }
 
-        /** Instead of closing the file, which is not this region's alone. */
+        /** Releases the range instead of closing the file, which is shared. */
         @Override
         protected void deallocate() {
             stretch.close();

@@ -7,31 +7,31 @@ import java.util.Optional;
 import io.spillway.cluster.api.name.NamespaceName;
 
 /**
- * The way in for another site that follows this one, or is followed. It is on the port of S3, so that one port is open between the
- * two, and has nothing else in common with S3. Whoever stands behind it seals what is said.
+ * Handles replication requests from the peer site. It shares only the port with S3, so that one open port between sites
+ * suffices. The implementation encrypts its messages.
  */
 public interface SiteDoor {
-    /** A bucket's name does not begin so; a key may, where the host names the bucket. */
+    /** No bucket name has this prefix, but a key in a virtual-hosted request may. */
     String PREFIX = "/_site/";
-    /** How another site's calls are authorised, and no client's. */
+    /** The Authorization scheme of the peer site, which no S3 client uses. */
     String SCHEME = "Spillway ";
 
-    /** Lets a call in by its head; empty if it is not the other site's. Quick. */
+    /** Authenticates a request by its head; returns empty unless it is from the peer site. It must be fast. */
     Optional<Visit> admit(String path, String authorization);
 
-    /** A call of the other site. */
+    /** An admitted request from the peer site. */
     interface Visit {
         /** Whether the body is read at all; {@link #answer} gets an empty one otherwise. */
         boolean isNew();
 
         /**
-         * Answers the call. Blocks, for up to half a minute.
+         * Returns the response, blocking for up to 30 seconds.
          *
-         * @throws IOException if it is not the other site's after all
+         * @throws IOException if the body turns out not to be from the peer site
          */
         byte[] answer(byte[] call) throws IOException;
     }
 
-    /** Up to which time this site has everything, if it follows another one; every answer says so. */
+    /** On a secondary site, returns the time up to which replication is complete. Every response reports it. */
     Optional<Instant> asOf(NamespaceName namespace);
 }

@@ -18,24 +18,30 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.error.StoreErrors;
 import io.spillway.gateway.s3.operation.S3Response;
 
-/** Reads and answers the calls of another site, and limits their number and memory. */
+/** Serves requests from the peer site, and limits their number and memory. */
 final class SiteEndpoint {
-    /** A section, or a piece of an object of 1 MiB, with what belongs to it; all access keys may take more. */
+    /**
+     * Fits a metadata section or a 1 MiB object piece with its overhead, and the possibly larger set of all access
+     * keys.
+     */
     private static final int MAX_SITE_CALL = 16 << 20;
     private static final int FIRST_OF_SITE_CALL = 8 << 10;
-    /** What has come is copied each time. */
+    /** The factor is large because each growth copies the buffer. */
     private static final long GROWTH_OF_SITE_CALL = 16;
-    /** A call is there as it came, opened, and read. */
+    /** A request is in memory three times: as received, decrypted and parsed. */
     private static final long SITE_CALL_COPIES = 3;
     /** Allows every namespace four long polls and 40 calls with object data. Large servers share the rest. */
     private static final int SITE_CALLS = 32 + 48 * Namespaces.MAX;
     /** Holds a sealed piece of an object. */
     private static final int PIECE_BUFFER = (1 << 20) + (64 << 10);
-    /** Whose part of the heap the calls of another site take. */
+    /** The account whose heap share the peer site's requests use. */
     private static final AccountName SITE = new AccountName("other.site");
 
     private final Semaphore slots = new Semaphore(SITE_CALLS);
-    /** On a long line a piece arrives so slowly that a new buffer for each would cause full collections. One for each slot at most. */
+    /**
+     * Reusable buffers, at most one per slot. Over a WAN, pieces arrive so slowly that new buffers would cause full
+     * garbage collections.
+     */
     private final Deque<WeakReference<ByteBuffer>> pieceBuffers = new ConcurrentLinkedDeque<>();
     private final HeapBudget budget;
     private final Duration retryAfter;
@@ -53,7 +59,7 @@ final class SiteEndpoint {
     boolean answer(Exchange exchange, SiteDoor.Visit visit, Sender sender)
             throws S3Exception, ObjectStoreException, IOException {
         if (!slots.tryAcquire()) {
-            throw StoreErrors.retryLater(S3ErrorCode.SLOW_DOWN, "Another site calls too often.", retryAfter);
+            throw StoreErrors.retryLater(S3ErrorCode.SLOW_DOWN, "Too many concurrent requests from the peer site.", retryAfter);
         }
         try (HeapBudget.Share heap = budget.new Share(SITE)) {
             byte[] call = visit.isNew() ? read(exchange, heap) : new byte[0];
@@ -65,7 +71,7 @@ final class SiteEndpoint {
         }
     }
 
-    /** Takes memory for what has come, not for what is announced. */
+    /** Reads the body, reserving memory for the bytes received rather than the declared length. */
     private byte[] read(Exchange exchange, HeapBudget.Share heap) throws S3Exception, IOException {
         long length = exchange.announcedLength().orElse(0L);
         if (length > MAX_SITE_CALL) {

@@ -1,7 +1,6 @@
 /**
- * The network side: connections, the bytes of requests and answers, time-outs and limits. Event loops move bytes and
- * never wait; each request is answered on a virtual thread of its own, which waits for bytes here and for the store
- * elsewhere. What S3 means is not known here.
+ * The HTTP server: connections, request and response bytes, timeouts and limits. Event loops move bytes and never
+ * block; each request runs on its own virtual thread. S3 semantics belong elsewhere.
  */
 @NullMarked
 package io.spillway.gateway.s3.http;

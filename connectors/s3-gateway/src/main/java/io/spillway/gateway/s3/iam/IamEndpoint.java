@@ -28,11 +28,14 @@ public final class IamEndpoint {
     public static final AccountName HEAP_ACCOUNT = new AccountName("iam.requests");
     /** Twice the largest policy, fully percent-encoded. */
     private static final int MAX_BODY = 64 << 10;
-    /** Fifty tags take a hundred. */
+    /** Fifty tags take a hundred parameters. */
     private static final int MAX_PARAMETERS = 160;
     /** The body is held as bytes, as text, and decoded. */
     private static final long COPIES = 4;
-    /** The connection limit bounds this much, so strangers who fill the shared heap cannot stop ordinary calls. */
+    /**
+     * Memory up to this size is bounded by the connection limit alone, so unauthenticated clients that exhaust the
+     * budget cannot block ordinary calls.
+     */
     private static final long UNCOUNTED = 16 << 10;
     private static final String STS_VERSION = "2011-06-15";
 

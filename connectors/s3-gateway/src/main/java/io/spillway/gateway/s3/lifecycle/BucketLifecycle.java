@@ -39,7 +39,7 @@ import io.spillway.policy.lifecycle.LifecycleReader;
 /** Gets, puts and deletes the lifecycle configuration of a bucket. A put replaces all rules. */
 public final class BucketLifecycle {
     private static final String SMALL = "x-amz-transition-default-minimum-object-size";
-    /** A configuration is one entry of the directory's log, which has room for twice as much. */
+    /** A configuration is one metadata log entry, whose limit is twice this size. */
     private static final int MAX_BODY = 512 << 10;
 
     private final Containers containers;
@@ -119,7 +119,7 @@ public final class BucketLifecycle {
         }
     }
 
-    /** As S3 names rules that came without an id. */
+    /** Generates an ID for a rule without one, in S3's format. */
     private static String newId() {
         return Base64.getEncoder().encodeToString(UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII));
     }

@@ -27,7 +27,7 @@ public enum KeyEncoding {
         };
     }
 
-    /** Says in the answer how its keys are written. */
+    /** Adds the EncodingType element if keys are encoded. */
     public void announce(XmlOutput xml) {
         if (this == URL) {
             xml.element("EncodingType", "url");

@@ -32,7 +32,10 @@ import io.spillway.gateway.s3.xml.XmlOutput;
 
 /** ListObjects, ListObjectsV2 and ListObjectVersions. */
 public final class ListObjects {
-    /** A version id with its position, where the store says that the id alone would not outlive its version. */
+    /**
+     * A version marker with a position, used where the ID alone could not resume a listing after its version is
+     * deleted.
+     */
     private static final Pattern POSITIONED = Pattern.compile("(.+)~([0-9]{1,18})");
 
     private final ObjectStore objects;
@@ -81,7 +84,7 @@ public final class ListObjects {
         return S3Response.xml(xml);
     }
 
-    /** ListObjectVersions: versions and delete markers, of each key the latest first. */
+    /** Serves ListObjectVersions: versions and delete markers, newest first within each key. */
     public S3Response versions(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         KeyEncoding encoding = KeyEncoding.of(call.query());
         String keyMarker = call.query().get("key-marker").orElse("");
@@ -147,7 +150,7 @@ public final class ListObjects {
         xml.open("Owner").element("ID", owner).element("DisplayName", owner).close().close();
     }
 
-    /** A page of what was asked for, with fewer entries if their text would be too long. */
+    /** Returns the requested page, with fewer entries if their text would be too long. */
     private Listing page(S3Call call, ListRequest request, KeyEncoding encoding)
             throws S3Exception, ObjectStoreException, IOException {
         call.heap().hold(PageSize.HEAP);
@@ -208,7 +211,7 @@ public final class ListObjects {
         }
     }
 
-    /** The one optional attribute that a listing can ask for. */
+    /** Writes RestoreStatus, the only optional attribute of a listing. */
     private void restoreStatus(S3Call call, XmlOutput xml, ObjectStat stat) throws ObjectStoreException {
         if (!stat.isArchived() || !call.headers().has("x-amz-optional-object-attributes")) {
             return;
@@ -232,9 +235,9 @@ public final class ListObjects {
         }
     }
 
-    /** Where a listing goes on, as text that clients hand back without looking into it. */
+    /** An opaque token that holds the key after which a listing continues. */
     private static final class ContinuationToken {
-        /** Tells our tokens from keys that a client mistook for one, and this form from later ones. */
+        /** Distinguishes tokens from plain keys, and this format from later ones. */
         private static final String MARK = "1:";
 
         private ContinuationToken() {}
@@ -251,7 +254,7 @@ public final class ListObjects {
                     return text.substring(MARK.length());
                 }
             } catch (IllegalArgumentException _) {
-                // Not base64: answered below like any other text that is not ours.
+                // Invalid base64 is rejected below, like any other invalid token.
             }
             throw S3Exception.invalidArgument("continuation-token", token,
                     "The continuation token provided is incorrect");

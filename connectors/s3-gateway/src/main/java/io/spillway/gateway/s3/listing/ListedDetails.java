@@ -70,7 +70,7 @@ record ListedDetails(FileOperations.DetailedListing page, KeyEncoding encoding) 
         }
     }
 
-    /** It tells a directory marker from an empty file. */
+    /** The content type distinguishes a directory marker from an empty file. */
     private static Optional<String> typeIfEmpty(Details details) {
         return Optional.ofNullable(details.stat().attributes().headers().get("content-type"))
                 .filter(_ -> details.stat().size() == 0 && !details.stat().ref().key().value().endsWith("/"));

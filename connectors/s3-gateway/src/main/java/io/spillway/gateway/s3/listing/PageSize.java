@@ -9,19 +9,19 @@ import io.spillway.gateway.s3.xml.XmlOutput;
 
 /** The number of entries that a page may have. */
 public final class PageSize {
-    /** More is not refused but cut to this, as S3 does. */
+    /** A larger requested size is capped at this, as in S3. */
     public static final int MAX = 1000;
 
-    /** So many of the longest keys make less than {@link #MAX_TEXT}, whatever characters they have. */
+    /** This many keys always fit {@link #MAX_TEXT}, whatever their length and characters. */
     public static final int FEW = 128;
-    /** What a page takes while it is made: keys from the store, the text, and its copy. */
+    /** The memory to build a page: the store's keys, the XML text and its copy. */
     public static final long HEAP = 4 << 20;
-    /** Characters of all keys of a page. */
+    /** The maximum characters of all keys in a page. */
     private static final long MAX_TEXT = 1 << 20;
 
     private PageSize() {}
 
-    /** Whether these keys make a page too long, so that one of {@link #FEW} entries is to be answered instead. */
+    /** Returns whether these keys are too long for one page, which must then shrink to {@link #FEW} entries. */
     public static boolean isTooLong(Stream<String> keys, KeyEncoding encoding) {
         return keys.mapToLong(key -> XmlOutput.width(encoding.apply(key))).sum() > MAX_TEXT;
     }

@@ -1,4 +1,4 @@
-/** Listings of objects, in S3's first and second form. */
+/** Listings of objects (V1 and V2) and of versions. */
 @NullMarked
 package io.spillway.gateway.s3.listing;
 

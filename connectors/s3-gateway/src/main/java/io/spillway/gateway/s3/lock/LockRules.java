@@ -23,21 +23,21 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.request.Headers;
 import io.spillway.gateway.s3.xml.XmlInput;
 
-/** How requests and answers write locks, with S3's codes and messages for what is wrong. */
+/** Parses and formats object lock headers and documents, with S3's error codes and messages. */
 public final class LockRules {
     private static final String MODE = "x-amz-object-lock-mode";
     private static final String UNTIL = "x-amz-object-lock-retain-until-date";
     private static final String HOLD = "x-amz-object-lock-legal-hold";
     private static final String BYPASS = "x-amz-bypass-governance-retention";
     private static final String NEW_BUCKET = "x-amz-bucket-object-lock-enabled";
-    /** Dates are written with four digits of the year. */
+    /** Dates must have a four-digit year. */
     private static final Instant LAST = Instant.parse("9999-12-31T23:59:59Z");
     private static final int MAX_YEARS = 100;
     private static final int MAX_DAYS = 36_500;
 
     private LockRules() {}
 
-    /** The lock that a request wants for the object that it makes. */
+    /** Returns the lock requested for a new object. */
     public static ObjectLock ofNewObject(Headers headers) throws S3Exception {
         Optional<String> mode = headers.single(MODE);
         Optional<String> until = headers.single(UNTIL);
@@ -60,7 +60,7 @@ public final class LockRules {
                         "Legal Hold must be either of 'ON' or 'OFF'"))));
     }
 
-    /** Whether a new bucket is to lock objects. */
+    /** Returns whether a CreateBucket request enables object lock. */
     public static boolean ofNewBucket(Headers headers) throws S3Exception {
         return flag(headers, NEW_BUCKET);
     }
@@ -77,7 +77,7 @@ public final class LockRules {
         return value.equalsIgnoreCase("true");
     }
 
-    /** The headers that tell of an object's lock. */
+    /** Returns the response headers for an object's lock. */
     public static Map<String, String> headers(ObjectLock lock) {
         Map<String, String> headers = new LinkedHashMap<>();
         lock.retention().ifPresent(retention -> {
@@ -156,7 +156,7 @@ public final class LockRules {
         return one(Mode.values(), mode, () -> XmlInput.malformed("Mode is GOVERNANCE or COMPLIANCE, not " + mode));
     }
 
-    /** The children of the element that is open, each of which may stand there once. */
+    /** Reads the current element's children, each of which may appear once. */
     private static Map<String, String> children(XmlInput xml, String... allowed) throws S3Exception {
         Map<String, String> found = new LinkedHashMap<>();
         while (xml.nextChild()) {
@@ -168,7 +168,7 @@ public final class LockRules {
         return found;
     }
 
-    /** The constant of exactly this name: S3 takes none in lower case. */
+    /** Parses a constant case-sensitively, as S3 does. */
     private static <E extends Enum<E>> E one(E[] values, String name, Supplier<S3Exception> otherwise)
             throws S3Exception {
         return Arrays.stream(values).filter(value -> value.name().equals(name)).findFirst().orElseThrow(otherwise);
@@ -181,7 +181,7 @@ public final class LockRules {
                 return date;
             }
         } catch (DateTimeException _) {
-            // Told below, as a date that is too far away.
+            // A malformed date gets the same error below as one too far ahead.
         }
         throw otherwise.get();
     }

@@ -1,4 +1,4 @@
-/** Object lock: the operations on it, and what requests may say of it. What a lock does is decided by the store. */
+/** The object lock operations and their request syntax. The store enforces the locks. */
 @NullMarked
 package io.spillway.gateway.s3.lock;
 

@@ -12,13 +12,13 @@ import io.spillway.gateway.s3.checksum.ChecksumNames;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.request.Headers;
 
-/** Reads what a client says, at completion, of the whole object; the store compares it with the parts. */
+/** Parses the object size and checksum declared in CompleteMultipartUpload, which the store compares with the parts. */
 final class ClaimedObject {
     private static final String SIZE = "x-amz-mp-object-size";
 
     private ClaimedObject() {}
 
-    /** @param parts how many the object is completed with; the value of a composite checksum names it too */
+    /** @param parts the number of parts, which is also the suffix of a composite checksum */
     static ObjectClaim of(Headers headers, int parts) throws S3Exception {
         Map<ChecksumAlgorithm, byte[]> checksums = new EnumMap<>(ChecksumAlgorithm.class);
         Optional<Checksum.Kind> kind = kind(headers);
@@ -55,7 +55,7 @@ final class ClaimedObject {
         if (text.isEmpty()) {
             return OptionalLong.empty();
         }
-        // Five digits more than the largest object has.
+        // Eighteen digits fit a long, and are five more than the largest object size has.
         if (!text.get().matches("[0-9]{1,18}")) {
             throw S3Exception.invalidRequest("Value for " + SIZE + " header is invalid: '" + text.get() + "'");
         }

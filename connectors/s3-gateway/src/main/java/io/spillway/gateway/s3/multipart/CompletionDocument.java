@@ -15,7 +15,7 @@ import io.spillway.gateway.s3.xml.XmlInput;
 
 /** The list of parts that a client sends to complete an upload. */
 final class CompletionDocument {
-    /** Ten thousand parts, each with the longest checksum and spelled with white space. */
+    /** Fits ten thousand indented parts with the longest checksum. */
     static final int MAX_BYTES = 4 << 20;
 
     private CompletionDocument() {}

@@ -71,7 +71,7 @@ public final class UploadListings {
         String delimiter = query.get("delimiter").orElse("");
         String keyMarker = query.get("key-marker").orElse("");
         Optional<String> uploadMarker = query.get("upload-id-marker").filter(text -> !text.isEmpty());
-        // Without a key it says nothing, and S3 passes it over.
+        // S3 ignores the upload ID marker without a key marker.
         Optional<UploadId> afterUpload = uploadMarker.isPresent() && !keyMarker.isEmpty()
                 ? Optional.of(UploadParameters.id(uploadMarker.get())
                         .orElseThrow(() -> S3Exception.invalidArgument("upload-id-marker", uploadMarker.get(),
@@ -98,7 +98,7 @@ public final class UploadListings {
         return S3Response.xml(xml);
     }
 
-    /** A page of what was asked for, with fewer entries if their text would be too long. */
+    /** Returns the requested page, with fewer entries if their text would be too long. */
     private UploadListing page(S3Call call, UploadListRequest request, KeyEncoding encoding)
             throws S3Exception, ObjectStoreException, IOException {
         call.heap().hold(PageSize.HEAP);

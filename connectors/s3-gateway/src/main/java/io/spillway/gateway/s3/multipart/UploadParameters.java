@@ -39,7 +39,7 @@ final class UploadParameters {
         }
     }
 
-    /** The answer about an upload, with the time at which a lifecycle rule aborts it. */
+    /** Adds the time at which a lifecycle rule will abort the upload. */
     static S3Response dated(S3Response response, Optional<Deadline> aborts) {
         return aborts.map(due -> response.with("x-amz-abort-date", HttpDates.header(due.at()))
                 .with("x-amz-abort-rule-id", headerSafe(due.rule()))).orElse(response);
@@ -59,7 +59,7 @@ final class UploadParameters {
         return Integer.parseInt(text);
     }
 
-    /** Unlike a Range, it must name both ends, and they must lie in the source. */
+    /** Parses x-amz-copy-source-range. Unlike Range, it must give both ends, within the source. */
     static Optional<ByteRange> copiedRange(Optional<String> header) throws S3Exception {
         if (header.isEmpty()) {
             return Optional.empty();
@@ -74,7 +74,7 @@ final class UploadParameters {
         return Optional.of(new ByteRange(first, Long.parseLong(range.group(2)) - first + 1));
     }
 
-    /** What the whole object's checksum is made of, as S3 allows it for each algorithm. */
+    /** Returns the checksum type, and rejects one that S3 does not allow for the algorithm. */
     static Checksum.Kind kind(Optional<ChecksumAlgorithm> algorithm, Optional<String> type) throws S3Exception {
         Checksum.Kind asked = kind(type.orElse(algorithm.equals(Optional.of(ChecksumAlgorithm.CRC64NVME))
                 ? "FULL_OBJECT"

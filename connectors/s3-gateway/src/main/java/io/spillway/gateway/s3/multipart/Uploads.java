@@ -41,7 +41,8 @@ public final class Uploads {
     }
 
     public S3Response create(S3Call call) throws S3Exception, ObjectStoreException {
-        // Clients that are about to copy parts say how they mean the attributes, which stand in the request anyway.
+        // Clients that will copy parts send a metadata directive. It is only validated, since the request carries the
+        // attributes anyway.
         RequestAttributes.replaces(call.headers(), RequestAttributes.METADATA_DIRECTIVE);
         Optional<String> name = call.header("x-amz-checksum-algorithm");
         Optional<ChecksumAlgorithm> algorithm = name.isPresent()
@@ -83,14 +84,14 @@ public final class Uploads {
         return EncryptionHeaders.describe(call, part.encryption(), response);
     }
 
-    /** UploadPartCopy: the part is made of bytes that the store has. */
+    /** Serves UploadPartCopy. */
     public S3Response copyPart(S3Call call) throws S3Exception, ObjectStoreException {
         int number = UploadParameters.partNumber(call.query().get("partNumber").orElse(""));
         CopySource source = CopySource.of(call, store);
         Optional<ByteRange> range = UploadParameters.copiedRange(call.header("x-amz-copy-source-range"));
         if (range.map(ByteRange::length).orElse(source.stat().size()) > ObjectWriter.MAX_PUT_BYTES) {
             throw S3Exception.invalidRequest("A part has at most " + ObjectWriter.MAX_PUT_BYTES
-                    + " bytes; name fewer by x-amz-copy-source-range");
+                    + " bytes; specify a smaller range with x-amz-copy-source-range");
         }
         PartStat part = store.copyPart(EncryptionHeaders.ofWrite(call), UploadParameters.upload(call), number,
                 source.ref(), range);

@@ -1,4 +1,4 @@
-/** Uploads in parts: begin, put a part, list parts and uploads, complete, abort. */
+/** Multipart uploads: create, upload a part, list, complete and abort. */
 @NullMarked
 package io.spillway.gateway.s3.multipart;
 

@@ -26,12 +26,12 @@ import io.spillway.gateway.s3.xml.XmlOutput;
 /** Gets and puts the rules of a bucket. A put replaces them all, and one without rules ends all notifications. */
 public final class Notifications {
     private static final int MAX_BODY = 512 << 10;
-    /** As in S3. */
+    /** These limits are S3's. */
     private static final int MAX_RULES = 100;
     private static final int MAX_ID = 255;
     private static final int MAX_AFFIX = 1024;
     private static final String NAME = "([A-Za-z0-9][A-Za-z0-9_-]{0,62})";
-    /** Ours, and the one that MinIO gives its webhooks, so that scripts for it work. */
+    /** Matches Spillway's webhook ARNs, and MinIO's so that its scripts work. */
     private static final Pattern ARN = Pattern.compile(
             "arn:spillway:(?:sqs|sns|lambda):[a-z0-9-]*:[0-9]*:" + NAME + "|arn:minio:sqs:[a-z0-9-]*:" + NAME
                     + ":webhook");
@@ -146,7 +146,7 @@ public final class Notifications {
         return matcher.group(1) == null ? matcher.group(2) : matcher.group(1);
     }
 
-    /** What keys have to begin and end with. */
+    /** The prefix and suffix that keys must have. */
     private static final class Affixes {
         private String prefix = "";
         private String suffix = "";

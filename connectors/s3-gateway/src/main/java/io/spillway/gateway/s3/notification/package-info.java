@@ -1,4 +1,4 @@
-/** S3's document of the rules by which a bucket tells others of events. */
+/** The event notification configuration of a bucket. */
 @NullMarked
 package io.spillway.gateway.s3.notification;
 

@@ -101,7 +101,7 @@ public final class CopyObject {
         return Optional.of(new ObjectAttributes(headers, source.metadata()));
     }
 
-    /** A header with tags says nothing unless the directive asks for it, as in S3. */
+    /** As in S3, the tagging header is ignored unless the tagging directive is REPLACE. */
     private static Optional<Tags> tags(S3Call call) throws S3Exception {
         return RequestAttributes.replaces(call.headers(), "x-amz-tagging-directive")
                 ? Optional.of(TagRules.ofNewObject(call.headers()))

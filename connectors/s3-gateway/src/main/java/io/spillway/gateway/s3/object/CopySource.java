@@ -22,7 +22,7 @@ import io.spillway.gateway.s3.request.ResourcePath;
 public record CopySource(ObjectRef ref, ObjectStat stat, boolean exact) {
     private static final String VERSION = "?versionId=";
 
-    /** Finds the source and holds the request's conditions against it. */
+    /** Looks up the source and checks the request's preconditions against it. */
     public static CopySource of(S3Call call, ObjectReader objects) throws S3Exception, ObjectStoreException {
         ObjectRef named = parse(call.header("x-amz-copy-source").orElse(""));
         var source = new ObjectRef(named.container().in(call.namespace()), named.key(), named.version());
@@ -47,7 +47,7 @@ public record CopySource(ObjectRef ref, ObjectStat stat, boolean exact) {
         }
     }
 
-    /** An answer that names the version that was copied. */
+    /** Adds the source's version ID to the response. */
     public S3Response named(S3Response response) {
         return stat.publicId().map(version -> response.with("x-amz-copy-source-version-id", version.toString()))
                 .orElse(response);

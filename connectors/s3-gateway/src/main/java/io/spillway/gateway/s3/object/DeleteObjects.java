@@ -29,9 +29,9 @@ import io.spillway.gateway.s3.xml.XmlOutput;
 /** DeleteObjects: up to a thousand keys, each with a result of its own. */
 public final class DeleteObjects {
     private static final int MAX_KEYS = 1000;
-    /** Room for a thousand of the longest keys. */
+    /** Fits a thousand keys of the maximum length. */
     private static final int MAX_BODY = 2 << 20;
-    /** Deletes under way at once for one request, so that they share the store's log syncs. */
+    /** A request's deletes run concurrently so that they share the store's log syncs. */
     private static final int PARALLEL = 16;
 
     private final ObjectWriter objects;
@@ -94,7 +94,7 @@ public final class DeleteObjects {
         return outcomes;
     }
 
-    /** A fault of one key is its result; a bucket that is not there fails the request. */
+    /** Returns a per-key error as the outcome; a missing bucket fails the whole request. */
     private Outcome delete(S3Call call, Entry entry, Bypass bypass) throws ObjectStoreException {
         try {
             ObjectKey key = ResourcePath.key(entry.key());
@@ -135,7 +135,7 @@ public final class DeleteObjects {
         return new Batch(entries, quiet);
     }
 
-    /** A key that is too long is refused, and the answer names it. What is left is still longer than any key can be. */
+    /** Truncates an overlong key, which the error response echoes. The result is still too long to be valid. */
     private static String cut(String key) {
         return key.codePointCount(0, key.length()) > ObjectKey.MAX_BYTES
                 ? key.substring(0, key.offsetByCodePoints(0, ObjectKey.MAX_BYTES + 1))

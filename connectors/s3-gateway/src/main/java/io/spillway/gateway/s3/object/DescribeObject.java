@@ -19,7 +19,7 @@ import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.xml.XmlOutput;
 
-/** GetObjectAttributes: what HeadObject tells, as a document, and the sizes and checksums of the parts. */
+/** GetObjectAttributes: an object's attributes as XML, with the sizes and checksums of its parts. */
 public final class DescribeObject {
     private static final String WANTED = "x-amz-object-attributes";
     private static final Set<String> KNOWN = Set.of("ETag", "Checksum", "ObjectParts", "StorageClass", "ObjectSize");

@@ -20,9 +20,9 @@ import io.spillway.gateway.s3.request.Query;
 import io.spillway.gateway.s3.storageclass.RequestedClass;
 import io.spillway.policy.lifecycle.Deadlines.Deadline;
 
-/** The headers that tell of an object. */
+/** Builds the response headers that describe an object. */
 public final class ObjectHeaders {
-    /** What S3 answers for an object that was stored without a type. */
+    /** S3 returns this for an object stored without a content type. */
     private static final String DEFAULT_TYPE = "binary/octet-stream";
     private static final String OVERRIDE = "response-";
 
@@ -31,7 +31,7 @@ public final class ObjectHeaders {
 
     private ObjectHeaders() {}
 
-    /** The answer to a write, with the version that it made; S3 does not name the null version here. */
+    /** Adds the version ID and expiration to a write's response. Like S3, it omits the null version. */
     public static S3Response written(S3Response response, ObjectStat stat) {
         S3Response named = response.of(stat.publicId().filter(version -> !version.equals(VersionId.NULL)));
         return stat.expires().map(expires -> named.with(EXPIRATION, expiration(expires))).orElse(named);
@@ -47,7 +47,7 @@ public final class ObjectHeaders {
         return '"' + etag + '"';
     }
 
-    /** Of the answer to GET and HEAD, with what the query overrides. */
+    /** Returns the headers for GET and HEAD, with the query's overrides applied. */
     static Map<String, String> of(ObjectStat stat, Query query) throws S3Exception {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("etag", quoted(stat.etag()));
@@ -90,11 +90,11 @@ public final class ObjectHeaders {
         if (value.chars().anyMatch(c -> c < 0x20 || c == 0x7f)) {
             throw S3Exception.invalidArgument(parameter, "", "A header's value cannot hold control characters");
         }
-        // Each byte of UTF-8 becomes one char, which is one byte of the wire again.
+        // Each UTF-8 byte becomes one char, which is sent as one byte.
         return new String(value.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 
-    /** A value of user metadata as S3 answers it: what is not ASCII is encoded as RFC 2047 says. */
+    /** Encodes a non-ASCII metadata value by RFC 2047, as S3 does. */
     static String mailSafe(String value) {
         if (RequestAttributes.isAscii(value)) {
             return value;

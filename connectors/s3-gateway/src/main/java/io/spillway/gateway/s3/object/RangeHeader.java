@@ -8,10 +8,10 @@ import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 
-/** The Range header, of one range. */
+/** Parses a Range header with a single range. */
 final class RangeHeader {
     private static final Pattern SINGLE = Pattern.compile("bytes=\\s*([0-9]*)\\s*-\\s*([0-9]*)\\s*");
-    /** Nineteen digits could pass a long's end; eighteen are more than any object has. */
+    /** Nineteen digits could overflow a long; eighteen exceed any object size. */
     private static final int LONG_DIGITS = 18;
 
     private RangeHeader() {}
@@ -38,7 +38,7 @@ final class RangeHeader {
         return Optional.of(new ByteRange(start, Math.min(end, size - 1) - start + 1));
     }
 
-    /** A number past a long's end lies behind every object just as well. */
+    /** Parses an offset, saturating at the maximum long, which is also beyond every object. */
     private static long position(String digits) {
         return digits.length() > LONG_DIGITS ? Long.MAX_VALUE : Long.parseLong(digits);
     }

@@ -13,11 +13,11 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.request.Headers;
 
 /**
- * The conditional headers of a read, or of a copy's source, in the order of RFC 9110 section 13.2.2. An ETag decides
- * over a date where both are given.
+ * The preconditions of a read or copy source, evaluated in the order of RFC 9110 section 13.2.2. An ETag takes
+ * precedence over a date.
  *
- * @param prefix before the headers' names
- * @param notModified what is answered if the client has the object already
+ * @param prefix the prefix of the header names
+ * @param notModified the error if the client already has the object
  */
 record ReadConditions(Headers headers, String prefix, S3ErrorCode notModified) {
     static ReadConditions ofRead(Headers headers) {
@@ -42,7 +42,7 @@ record ReadConditions(Headers headers, String prefix, S3ErrorCode notModified) {
         }
     }
 
-    /** Returns if the object may be sent, and throws the answer if not. */
+    /** Throws the error response unless the preconditions are met. */
     void require(ObjectStat stat) throws S3Exception {
         Instant modified = stat.modified().truncatedTo(ChronoUnit.SECONDS);
         Optional<String> match = header("if-match");

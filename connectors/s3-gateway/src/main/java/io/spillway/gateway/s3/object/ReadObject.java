@@ -71,7 +71,7 @@ public final class ReadObject {
         return range(selection).map(ByteRange::length).orElse(stat.size());
     }
 
-    /** An empty part is the whole of an empty object: there is no range of no bytes to tell of. */
+    /** An empty object gets 200 even for a part, because Content-Range cannot express zero bytes. */
     private static int status(Selection selection, ObjectStat stat) {
         return range(selection).isEmpty() || stat.size() == 0 ? 200 : 206;
     }

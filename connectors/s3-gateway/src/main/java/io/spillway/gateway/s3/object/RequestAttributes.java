@@ -22,7 +22,7 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.request.Headers;
 
-/** What a request says of the object that it makes. */
+/** Parses the attributes and conditions of a write request. */
 public final class RequestAttributes {
     public static final String METADATA_DIRECTIVE = "x-amz-metadata-directive";
     public static final String WEBSITE_REDIRECT = "x-amz-website-redirect-location";
@@ -31,13 +31,13 @@ public final class RequestAttributes {
             "content-encoding", "content-language", "expires");
     /** S3's limit on the bytes of all names and values of user metadata together. */
     private static final int MAX_METADATA_BYTES = 2048;
-    /** As much as the headers of a request can hold. */
+    /** Matches the size limit of a request's headers. */
     private static final int MAX_IMPORTED_BYTES = 16 << 10;
     private static final String STORAGE_POLICY = "x-spillway-storage-policy";
 
     private RequestAttributes() {}
 
-    /** Of a write to the call's key. The object there is read only if the request exceeds what S3 allows. */
+    /** Parses a write's attributes. The existing object is read only if they exceed S3's limits. */
     public static ObjectAttributes of(S3Call call, ObjectReader objects) throws S3Exception, ObjectStoreException {
         try {
             return of(call.headers(), ObjectAttributes.NONE);
@@ -55,7 +55,10 @@ public final class RequestAttributes {
         }
     }
 
-    /** @param former of the object that is rewritten. If an import has brought more than S3 allows, the rewrite may keep it */
+    /**
+     * @param former the attributes of the replaced object. If imported ones exceed S3's limits, the rewrite may keep
+     *     them
+     */
     static ObjectAttributes of(Headers headers, ObjectAttributes former) throws S3Exception {
         return new ObjectAttributes(contentHeaders(headers, former), withinLimit(metadata(headers), former));
     }
@@ -71,7 +74,7 @@ public final class RequestAttributes {
         }
     }
 
-    /** Whether a copy has what its request names, and not what its source has, as this header says. */
+    /** Returns whether the directive header is REPLACE rather than COPY. */
     public static boolean replaces(Headers headers, String directive) throws S3Exception {
         return switch (headers.single(directive).orElse("COPY")) {
             case "COPY" -> false;
@@ -81,7 +84,7 @@ public final class RequestAttributes {
         };
     }
 
-    /** Refuses what would make a bucket another than every bucket is. */
+    /** Rejects any bucket namespace other than {@code global}. */
     public static void requireOrdinaryBucket(Headers headers) throws S3Exception {
 
         requireOneOf(headers, "x-amz-bucket-namespace", "global");
@@ -119,7 +122,7 @@ public final class RequestAttributes {
         return kept;
     }
 
-    /** {@code aws-chunked} is how the body came and no encoding of the object. */
+    /** Removes {@code aws-chunked}, which describes the transfer and not the object. */
     private static String withoutAwsChunked(String encodings) {
         return Arrays.stream(encodings.split(",", -1))
                 .filter(encoding -> !encoding.isBlank() && !encoding.strip().equals("aws-chunked"))
@@ -147,12 +150,12 @@ public final class RequestAttributes {
         return metadata;
     }
 
-    /** A value counts as decoded, so that what HEAD has answered can be sent back. */
+    /** Measures values after decoding, so that metadata returned by HEAD can be sent back. */
     private static int size(Map<String, String> metadata) {
         int bytes = 0;
         for (Map.Entry<String, String> entry : metadata.entrySet()) {
             String value = entry.getValue();
-            // Padding must not buy room.
+            // Only the canonical encoding counts as decoded, so padding cannot evade the limit.
             bytes += entry.getKey().length()
                     + EncodedWords.decode(value).filter(text -> ObjectHeaders.mailSafe(text).equals(value))
                             .orElse(value).getBytes(StandardCharsets.UTF_8).length;
@@ -169,7 +172,7 @@ public final class RequestAttributes {
         return metadata;
     }
 
-    /** The text of a header whose bytes are UTF-8; the answer writes it back as RFC 2047 says. */
+    /** Decodes a UTF-8 header value. Responses return it encoded by RFC 2047. */
     private static String utf8(String header, String value) throws S3Exception {
         if (isAscii(value)) {
             return value;

@@ -19,7 +19,7 @@ import io.spillway.gateway.s3.xml.XmlInput;
 /** RestoreObject: makes an archived object readable for some days. */
 public final class RestoreObject {
     private static final int MAX_BODY = 16 << 10;
-    /** The operator pays for each day. Whoever needs the bytes for longer asks again; S3 names no limit. */
+    /** S3 has no limit, but the operator pays for each day. A client can repeat the request to extend it. */
     private static final int MOST_DAYS = 30;
     private static final String DEEPEST = "DEEP_ARCHIVE";
 
@@ -31,7 +31,7 @@ public final class RestoreObject {
         this.store = store;
     }
 
-    /** Answers 202 while the bytes are on their way, and 200 if they can be read already. */
+    /** Responds with 202 while the restore is in progress, and 200 if the object is already readable. */
     public S3Response handle(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         Wanted wanted = parse(call.body().readSmall(MAX_BODY, call.heap()));
         ObjectRef ref = call.object();

@@ -46,7 +46,7 @@ sealed interface Selection {
     }
 
     private static Selection part(String text, ObjectStat stat) throws S3Exception {
-        // An object that was put whole is its own first part, and is not counted as one of a multipart object.
+        // A single-part object serves as its own part 1, but reports no part count.
         List<Long> sizes = stat.partSizes().isEmpty() ? List.of(stat.size()) : stat.partSizes();
         int number = Integer.parseInt(text);
         if (number > sizes.size()) {

@@ -49,7 +49,7 @@ public final class WriteObject {
         return ObjectHeaders.written(response.with("etag", ObjectHeaders.quoted(stat.etag())), stat);
     }
 
-    /** Deleting what is not there succeeds. */
+    /** Deleting a missing object succeeds. */
     public S3Response delete(S3Call call) throws S3Exception, ObjectStoreException {
         Deletion deletion = objects.delete(call.context(), call.object(),
                 RequestAttributes.condition(call.headers()), LockRules.bypass(call.headers()));

@@ -27,9 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A verified and routed request.
  *
- * @param operation that it asks for
- * @param raw its body; the first read of it tells a waiting client to go on
- * @param heap its share of the memory for documents, which is given back after the answer
+ * @param raw the body; its first read sends 100 Continue if the client expects it
+ * @param heap the request's memory reservation, released after the response
  */
 public record S3Call(S3Operation operation, VerifiedRequest request, RequestContext context, ResourcePath path,
         BodyReader raw, HeapBudget.Share heap, BucketLookup lookup) {
@@ -61,7 +60,7 @@ public record S3Call(S3Operation operation, VerifiedRequest request, RequestCont
         return configuration().access().effective(object.attributes().system(Acl.NAME), owner());
     }
 
-    /** For a read that completes the response, after the store has authorised the request. */
+    /** Returns a system context for follow-up reads, once the store has authorised the request. */
     public RequestContext internal() {
         return new RequestContext(new RequestContext.Principal.SystemPrincipal("s3"), context.requestId(),
                 context.deadline());
@@ -96,7 +95,7 @@ public record S3Call(S3Operation operation, VerifiedRequest request, RequestCont
         return ClientBody.open(request, raw);
     }
 
-    /** The body of a request that S3 takes with a checksum only. */
+    /** Returns the body of an operation for which S3 requires a checksum. */
     public ClientBody checkedBody() throws S3Exception {
         ClientBody body = body();
         if (!body.isChecked()) {
@@ -106,7 +105,7 @@ public record S3Call(S3Operation operation, VerifiedRequest request, RequestCont
         return body;
     }
 
-    /** The body of a request whose {@code x-amz-checksum-} headers tell of an object and not of the body. */
+    /** Returns the body of a request whose {@code x-amz-checksum-} headers describe the object, not the body. */
     public ClientBody bodyAboutAnObject() throws S3Exception {
         return ClientBody.openUnchecked(request, raw);
     }

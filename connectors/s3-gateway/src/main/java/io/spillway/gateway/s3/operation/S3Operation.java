@@ -12,8 +12,8 @@ import io.spillway.gateway.s3.request.RequestHead;
 import io.spillway.gateway.s3.request.ResourcePath;
 
 /**
- * Every operation that the gateway has, each with all that it reads of a request's query and headers. A request goes
- * to the first operation of its method and level whose required parts it has, so the more special ones stand first.
+ * The supported S3 operations, with the query parameters and headers that each accepts. A request is routed to the
+ * first operation whose method, level and required parameters match, so specific operations come first.
  */
 @SuppressWarnings("ImmutableEnumChecker") // the sets come from Set.of and Set.copyOf
 public enum S3Operation {
@@ -117,20 +117,19 @@ public enum S3Operation {
     DELETE_OBJECT_TAGGING("DELETE", Level.KEY, "tagging", "versionId", ""), //
     DELETE_OBJECT("DELETE", Level.KEY, "", "versionId", "if-match " + Parts.BYPASS);
 
-    /** What the path names. */
+    /** Classifies the resource that a request path names. */
     private enum Level {
         SERVICE, BUCKET, KEY,
-        /** Of operations that the method or the host selects, whatever the path. */
+        /** The method or host selects the operation, whatever the path. */
         UNROUTED
     }
 
     /** Groups of query parameters and headers that operations take, each name followed by a space. */
     private static final class Parts {
         /**
-         * What clients send by default on every operation. {@code x-id} names the operation for logs, {@code x-amz-te}
-         * says what the client could take and {@code x-amz-api-version} which of S3's one version it speaks; they change
-         * nothing. A checksum is verified on every request, if only against the empty body that most have. The others
-         * belong to the signature or describe the client.
+         * Accepted on every operation, because clients send them by default. {@code x-id}, {@code x-amz-te} and
+         * {@code x-amz-api-version} have no effect. A checksum is verified on every request, even with an empty body.
+         * The others belong to the signature or describe the client.
          */
         static final Set<String> ALWAYS = names("x-id X-Amz-Algorithm X-Amz-Credential X-Amz-Date X-Amz-Expires"
                 + " X-Amz-SignedHeaders X-Amz-Signature X-Amz-Content-Sha256 X-Amz-Security-Token"
@@ -140,7 +139,7 @@ public enum S3Operation {
                 + " x-amz-checksum-sha1 x-amz-checksum-sha256 x-amz-checksum-sha512 x-amz-checksum-md5"
                 + " x-amz-checksum-xxhash64 x-amz-checksum-xxhash3 x-amz-checksum-xxhash128"
                 + " x-amz-checksum-mode x-amz-request-payer x-amz-expected-bucket-owner");
-        /** Parameters that ask for an operation which the gateway does not have, with the end of its name. */
+        /** Maps the parameter of each unsupported operation to the suffix of its name. */
         static final Map<String, String> MISSING = Map.ofEntries(Map.entry("accelerate", "AccelerateConfiguration"),
                 Map.entry("analytics", "AnalyticsConfiguration"),
 
@@ -156,18 +155,18 @@ public enum S3Operation {
         static final String SSE = SSE_C + "x-amz-server-side-encryption x-amz-server-side-encryption-aws-kms-key-id"
                 + " x-amz-server-side-encryption-context x-amz-server-side-encryption-bucket-key-enabled ";
         static final String LISTED = "x-amz-optional-object-attributes ";
-        /** MinIO's clients ask for metadata in a listing, and do without it where S3 passes the parameter over. */
+        /** MinIO's clients request metadata in listings, and cope when it is ignored, as S3 does. */
         static final String MINIO_LIST = "metadata ";
-        /** Attributes of an upload that some clients repeat with its parts and its completion, where S3 passes them over. */
+        /** Upload attributes that some clients repeat on parts and completion, where S3 ignores them. */
         static final String REPEATED = SSE + "x-amz-meta- x-amz-acl x-amz-storage-class x-amz-tagging ";
         static final String LIST_UPLOADS = "prefix delimiter encoding-type key-marker upload-id-marker max-uploads ";
         static final String OVERRIDES = "response-content-type response-content-language response-expires"
                 + " response-cache-control response-content-disposition response-content-encoding ";
-        /** Of an operation that reads the body. */
+        /** The headers of an operation that reads the body. */
         static final String BODY = "x-amz-decoded-content-length x-amz-trailer ";
         static final String ACL = "x-amz-acl x-amz-grant-read x-amz-grant-write x-amz-grant-read-acp"
                 + " x-amz-grant-write-acp x-amz-grant-full-control ";
-        /** Of a new object. */
+        /** The headers that set a new object's attributes. */
         static final String ATTRIBUTES = SSE + ACL
                 + "x-amz-meta- x-amz-website-redirect-location x-amz-object-lock-mode"
                 + " x-amz-object-lock-retain-until-date x-amz-object-lock-legal-hold x-amz-tagging x-amz-storage-class"
@@ -177,7 +176,7 @@ public enum S3Operation {
                 + " x-amz-bucket-namespace x-spillway-storage-policy ";
         static final String NEW_UPLOAD = "x-amz-checksum-algorithm x-amz-checksum-type x-amz-metadata-directive"
                 + " x-amz-tagging-directive x-amz-object-annotation-directive ";
-        /** What a client says of the object that its parts make. */
+        /** The headers that declare a completed upload's checksum type and size. */
         static final String CLAIM = "x-amz-checksum-type x-amz-mp-object-size ";
         static final String WRITE_CONDITIONS = "if-match if-none-match ";
         static final String READ = SSE + "if-match if-none-match if-modified-since if-unmodified-since if-range range ";
@@ -208,10 +207,10 @@ public enum S3Operation {
     private final String title;
 
     /**
-     * @param required query parameters, or one header, by which a request is told from the others of its level
-     * @param query further query parameters
-     * @param headers of the kinds that ask for something ({@code x-amz-}, {@code x-spillway-}, {@code if-},
-     *        {@code range}); one that ends in a dash stands for all that begin so
+     * @param required the query parameters, or one header, that select the operation at its level
+     * @param query the optional query parameters
+     * @param headers the accepted {@code x-amz-}, {@code x-spillway-}, {@code if-} and {@code range} headers; a name
+     *     that ends in a dash is a prefix
      */
     S3Operation(String method, Level level, String required, String query, String headers) {
         this.method = method;
@@ -244,7 +243,7 @@ public enum S3Operation {
                         "The specified method is not allowed against this resource.").detail("Method", head.method());
     }
 
-    /** Refuses a request that asks for anything the operation does not read. */
+    /** Rejects a request with parameters or headers that the operation does not support. */
     public void requireUnderstood(RequestHead head, boolean anonymous) throws S3Exception {
         // Links to public objects carry cache busters and tracking parameters, and a form's redirect adds its own.
         boolean link = anonymous && (this == GET_OBJECT || this == HEAD_OBJECT || this == LIST_OBJECTS);
@@ -278,12 +277,12 @@ public enum S3Operation {
                 : S3Exception.notImplemented("The query parameter " + parameter + " of " + this);
     }
 
-    /** S3 passes over query parameters that begin with {@code x-}, so that clients can mark requests for the access log. */
+    /** S3 ignores query parameters that begin with {@code x-}, so that clients can mark requests for the access log. */
     private static boolean isForTheLog(String parameter) {
         return parameter.startsWith("x-") && !asks(parameter.toLowerCase(Locale.ROOT));
     }
 
-    /** What S3 calls an operation that the gateway does not have. */
+    /** Returns S3's name for an unsupported operation. */
     private String missing(String parameter) {
         String verb = method.charAt(0) + method.substring(1).toLowerCase(Locale.ROOT);
         String owner = level == Level.BUCKET ? "Bucket" : "Object";
@@ -304,17 +303,17 @@ public enum S3Operation {
         return method;
     }
 
-    /** Whether the request's body means something; that of any other operation is dropped. */
+    /** Returns whether the operation uses the request body, which is otherwise discarded. */
     public boolean readsBody() {
         return headers.contains("x-amz-trailer");
     }
 
-    /** Whether it may read and write gigabytes before it knows its answer. */
+    /** Returns whether the operation may process gigabytes before it can respond. */
     public boolean takesLong() {
         return this == COPY_OBJECT || this == UPLOAD_PART_COPY || this == COMPLETE_MULTIPART_UPLOAD;
     }
 
-    /** As S3 writes it: {@code PutObject}. */
+    /** Returns S3's name, such as {@code PutObject}. */
     @Override
     public String toString() {
         return title;

@@ -9,9 +9,8 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.gateway.s3.xml.XmlOutput;
 
-/** An answer: status, headers and body; the headers that every answer has are added when it is written. */
+/** A response's status, headers and body. Common headers are added when it is written. */
 public record S3Response(int status, Map<String, String> headers, Body body) {
-    /** What follows the headers. */
     public sealed interface Body {}
 
     public record Empty() implements Body {}
@@ -19,14 +18,14 @@ public record S3Response(int status, Map<String, String> headers, Body body) {
     @SuppressWarnings("ArrayRecordComponent") // written once, never compared
     public record Xml(byte[] document) implements Body {}
 
-    /** What is said to another site. */
+    /** An encrypted message to the peer site. */
     @SuppressWarnings("ArrayRecordComponent") // as above
     public record Sealed(byte[] message) implements Body {}
 
     /** Bytes of an object, read from the selected range while they are written; the writer closes the content. */
     public record Content(ObjectContent content, long length) implements Body {}
 
-    /** The answer to HEAD: the length that GET would have, and no bytes. */
+    /** The body of a HEAD response: the length that GET would return, and no bytes. */
     public record LengthOnly(long length) implements Body {}
 
     public S3Response {
@@ -45,7 +44,7 @@ public record S3Response(int status, Map<String, String> headers, Body body) {
         return new S3Response(200, Map.of(), new Xml(document.bytes()));
     }
 
-    /** The same as an answer to an operation on one version. */
+    /** Returns a copy with the version ID header, if there is a version. */
     public S3Response of(Optional<VersionId> version) {
         return version.map(id -> with("x-amz-version-id", id.toString())).orElse(this);
     }

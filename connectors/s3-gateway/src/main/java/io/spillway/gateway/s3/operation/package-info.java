@@ -1,6 +1,6 @@
 /**
- * The table of operations and the request and answer that each of them gets and gives. Everything that is not in the
- * table answers NotImplemented. Nothing here knows the network.
+ * The table of operations, and their request and response types. Anything not in the table gets NotImplemented. This
+ * package has no network code.
  */
 @NullMarked
 package io.spillway.gateway.s3.operation;

@@ -33,7 +33,7 @@ public final class AccessLogs implements RequestObserver {
     private static final Duration MAX_AGE = Duration.ofMinutes(1);
     /** From this size on, a batch is delivered without waiting. */
     private static final int BATCH_BYTES = 1 << 20;
-    /** Over all buckets; further records are dropped. */
+    /** The limit across all buckets; further records are dropped. */
     private static final int MAX_BUFFERED_BYTES = 8 << 20;
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd-HH-mm-ss-")
             .withZone(ZoneOffset.UTC);

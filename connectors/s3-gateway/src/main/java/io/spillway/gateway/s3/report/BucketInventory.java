@@ -26,7 +26,7 @@ import io.spillway.gateway.s3.xml.XmlOutput;
 public final class BucketInventory {
     private static final String KIND = "inventory";
     private static final String ARN = "arn:aws:s3:::";
-    /** One page of S3's listing. */
+    /** A bucket's inventory configurations must fit in one page of S3's listing. */
     private static final int MAX_CONFIGURATIONS = 100;
     private static final BucketDocument DOCUMENT = new BucketDocument(KIND, """
             InventoryConfiguration: Id IsEnabled Destination Filter? IncludedObjectVersions OptionalFields? Schedule

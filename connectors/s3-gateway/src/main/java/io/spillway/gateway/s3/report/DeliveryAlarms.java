@@ -11,11 +11,10 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 
 /**
- * Keeps an alarm for each access log and inventory whose last delivery failed. Any node delivers and any node may lead, so each
- * tells its results to all, as lines of bucket, inventory ID and problem.
+ * Keeps an alarm for each access log and inventory whose last delivery failed. Any node may deliver or become leader,
+ * so each broadcasts its results as lines of bucket, inventory ID and problem.
  */
 public final class DeliveryAlarms {
-    /** Results in one message; the rest wait for the next. */
     private static final int AT_ONCE = 50;
 
     private final BucketCatalog buckets;

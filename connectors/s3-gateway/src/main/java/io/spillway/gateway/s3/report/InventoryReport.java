@@ -42,7 +42,7 @@ import io.spillway.gateway.s3.xml.XmlElement;
 /** Writes one inventory report in S3's layout: gzipped CSV files, the manifest, and last the manifest's checksum. */
 final class InventoryReport {
     static final String SERVICE = "s3.amazonaws.com";
-    /** Of one data file before compression; it is built in memory. */
+    /** The uncompressed size of a data file, which is built in memory. */
     private static final int FILE_BYTES = 4 << 20;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH-mm'Z'")

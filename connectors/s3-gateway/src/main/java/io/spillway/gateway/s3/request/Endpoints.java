@@ -11,7 +11,8 @@ import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
 /**
  * The regions and host names of the namespaces.
  *
- * @param region of the default namespace, and so is {@code domain}
+ * @param region the default namespace's region
+ * @param domain the default namespace's domain
  */
 public record Endpoints(Namespaces namespaces, String region, Optional<String> domain) {
     public String regionOf(NamespaceName namespace) {

@@ -29,7 +29,7 @@ public final class Headers {
         }
     }
 
-    /** These headers, and others instead of any that have their names. */
+    /** Returns a copy with the given headers added or replaced. */
     public Headers with(Map<String, String> others) {
         Headers all = new Headers(others.entrySet(), tlsVersion);
         values.forEach(all.values::putIfAbsent);
@@ -41,7 +41,7 @@ public final class Headers {
         return text.matches("[\\w!#$%&'*+.^`|~-]+");
     }
 
-    /** Of the connection on which they came, such as 1.3. */
+    /** Returns the connection's TLS version, such as 1.3. */
     public Optional<String> tlsVersion() {
         return tlsVersion;
     }
@@ -54,7 +54,7 @@ public final class Headers {
         return values.containsKey(name);
     }
 
-    /** The values joined by commas, which is what HTTP says that repeated headers mean. */
+    /** Returns the header's value, joining repeated headers with commas as HTTP specifies. */
     public Optional<String> get(String name) {
         List<String> all = values.get(name);
         return all == null ? Optional.empty() : Optional.of(all.size() == 1 ? all.getFirst() : String.join(",", all));

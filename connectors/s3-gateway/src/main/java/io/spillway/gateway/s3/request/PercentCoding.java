@@ -16,7 +16,7 @@ public final class PercentCoding {
 
     private PercentCoding() {}
 
-    /** The bytes behind the text. A plus sign means a space in a query and itself in a path. */
+    /** Percent-decodes text. A plus sign means a space in a query and itself in a path. */
     static byte[] decode(String raw, boolean query) throws S3Exception {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(raw.length());
         for (int i = 0; i < raw.length(); i++) {
@@ -40,7 +40,7 @@ public final class PercentCoding {
         return bytes.toByteArray();
     }
 
-    /** The text of these bytes, for a canonical request. */
+    /** Percent-encodes bytes for a canonical request. */
     static String encode(byte[] bytes, boolean keepSlash) {
         StringBuilder text = new StringBuilder(bytes.length + 16);
         for (byte b : bytes) {

@@ -12,12 +12,12 @@ import io.spillway.gateway.s3.error.S3Exception;
 
 /** The query of a request. Names are unique: a repeated one is refused, since readers would differ on which counts. */
 public final class Query {
-    /** More than any operation takes, signature included. */
+    /** Exceeds what any operation accepts, signature parameters included. */
     private static final int MAX_PARAMETERS = 64;
 
     private final List<Parameter> parameters;
 
-    /** Encoded as it is signed, and as text. */
+    /** A parameter in its canonical encoding and decoded. */
     private record Parameter(String encodedName, String encodedValue, String name, String value) {}
 
     private Query(List<Parameter> parameters) {

@@ -9,15 +9,15 @@ import java.util.TreeMap;
 import io.spillway.gateway.s3.error.S3Exception;
 
 /**
- * A request without its body, before anybody has looked at its signature.
+ * An unverified request line with its headers.
  *
  * @param method upper case
- * @param path decoded bytes of the target's path
+ * @param path the decoded bytes of the path
  */
 @SuppressWarnings("ArrayRecordComponent") // the bytes are never compared nor changed
 public record RequestHead(String method, byte[] path, Query query, Headers headers) {
     private static final String CRC32 = "x-amz-checksum-crc32";
-    /** The AWS SDK for JavaScript signs it into an address to PUT to, for a body that it has not seen. */
+    /** The AWS SDK for JavaScript puts this checksum in presigned PUT URLs, before it has seen the body. */
     private static final String CRC32_OF_NOTHING = "AAAAAA==";
     /** These stay in the query. The AWS SDK for Go capitalises the headers that it puts there in the same way. */
     private static final Set<String> SIGNATURE = Set.of("X-Amz-Algorithm", "X-Amz-Credential", "X-Amz-Date",
@@ -42,8 +42,7 @@ public record RequestHead(String method, byte[] path, Query query, Headers heade
     }
 
     /**
-     * The same request with the headers that an address carries in its query back where they belong. Signers put there
-     * whatever headers the request is to have, and S3 reads them as such.
+     * Returns the request with the headers in a presigned URL's query moved to its headers, which is how S3 reads them.
      */
     public RequestHead withHeadersOfQuery() throws S3Exception {
         Map<String, String> moved = new TreeMap<>();
@@ -54,7 +53,7 @@ public record RequestHead(String method, byte[] path, Query query, Headers heade
                     || name.equals("content-md5")) {
                 String value = query.get(name).orElse("");
                 if (!headers.get(header).orElse(value).equals(value)) {
-                    throw S3Exception.invalidArgument(name, value, "The address was signed for " + name + ": " + value
+                    throw S3Exception.invalidArgument(name, value, "The URL was signed for " + name + ": " + value
                             + ", but the request has the header " + name + ": " + headers.get(header).orElse(""));
                 }
                 moved.put(name, value);

@@ -27,7 +27,7 @@ public sealed interface ResourcePath {
         };
     }
 
-    /** The same path within a namespace. */
+    /** Returns this path with its bucket qualified by the namespace. */
     default ResourcePath in(NamespaceName namespace) {
         return switch (this) {
             case Service _ -> this;
@@ -82,7 +82,7 @@ public sealed interface ResourcePath {
         return key.length == 0 ? new Bucket(container) : new Key(container, key(key));
     }
 
-    /** The name of a bucket, or the error that S3 answers to an illegal one. */
+    /** Parses a bucket name, or throws S3's error for an invalid one. */
     static ContainerName container(String name) throws S3Exception {
         if (!ContainerName.isLegal(name)) {
             throw new S3Exception(S3ErrorCode.INVALID_BUCKET_NAME, "The specified bucket is not valid.")
@@ -91,7 +91,7 @@ public sealed interface ResourcePath {
         return new ContainerName(name);
     }
 
-    /** The version that clients call so, or the error that S3 answers to what can be no version. */
+    /** Parses a version ID, or throws S3's error for an invalid one. */
     static VersionId version(String text) throws S3Exception {
         try {
             return VersionId.parse(text);
@@ -102,7 +102,7 @@ public sealed interface ResourcePath {
         }
     }
 
-    /** The key, or the error that S3 answers to an illegal one. */
+    /** Parses an object key, or throws S3's error for an invalid one. */
     static ObjectKey key(String key) throws S3Exception {
         return key(key.getBytes(StandardCharsets.UTF_8));
     }

@@ -19,7 +19,7 @@ import io.spillway.gateway.s3.storageclass.StorageClasses.Destination;
  */
 public final class RequestedClass {
 
-    /** Also the stored header under which a multipart upload remembers its class until it is completed. */
+    /** This request header is also stored with a multipart upload, to record its storage class until completion. */
     public static final String HEADER = "x-amz-storage-class";
 
     private final StorageClasses classes;
@@ -33,7 +33,10 @@ public final class RequestedClass {
         return of(call, ObjectStat.STANDARD);
     }
 
-    /** As {@link #of(S3Call)} for a copy, which may always repeat the class that its source shows. */
+    /**
+     * Returns the requested storage class like {@link #of(S3Call)}, but for a copy, which may always repeat its
+     * source's class.
+     */
     public Optional<String> of(S3Call call, String sourceClass) throws S3Exception, ObjectStoreException {
         Optional<String> asked = call.header(HEADER).filter(name -> !name.equals(ObjectStat.STANDARD));
         if (asked.isEmpty()) {

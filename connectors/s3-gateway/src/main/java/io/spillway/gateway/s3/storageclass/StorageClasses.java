@@ -13,10 +13,10 @@ public interface StorageClasses {
 
     /** Where the requests and lifecycle rules of an account move objects of a storage class. */
     sealed interface Destination {
-        /** To a target that the account may use. */
+        /** The class maps to a target that the account may use. */
         record Open() implements Destination {}
 
-        /** To a target that it may not use. */
+        /** The class maps to a target that the account may not use. */
         record Closed(String target) implements Destination {}
 
         record Missing() implements Destination {}

@@ -16,7 +16,7 @@ import io.spillway.gateway.s3.request.Query;
 import io.spillway.gateway.s3.xml.XmlInput;
 
 /**
- * What S3 lets the tags of an object or a bucket be, with its codes and messages. It counts characters in UTF-16, as Java does.
+ * Validates object and bucket tags, with S3's error codes and messages. S3 counts characters in UTF-16, as Java does.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/object-tagging.html">Object tagging</a>
  */
@@ -38,7 +38,7 @@ public enum TagRules {
 
     private record Tag(String key, String value) {}
 
-    /** The tags of an object that is about to be made. */
+    /** Parses the tagging header of a new object. */
     public static Tags ofNewObject(Headers headers) throws S3Exception {
         Optional<String> header = headers.single(HEADER);
         return header.isEmpty() ? Tags.NONE : OBJECT.accept(tags(header.get()));

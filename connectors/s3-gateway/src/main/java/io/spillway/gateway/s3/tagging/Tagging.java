@@ -16,7 +16,7 @@ import io.spillway.gateway.s3.xml.XmlOutput;
 
 /** Gets, puts and deletes the tags of an object or a bucket. A put replaces them all. */
 public final class Tagging {
-    /** Room for 50 of the longest tags with every character escaped. */
+    /** Fits 50 of the longest tags with every character escaped. */
     private static final int MAX_BODY = 512 << 10;
 
     private final ObjectStore store;

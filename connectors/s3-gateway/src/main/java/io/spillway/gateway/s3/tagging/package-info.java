@@ -1,4 +1,4 @@
-/** Tags of objects and buckets: the operations on them, and what S3 lets a tag be. */
+/** The tagging operations of objects and buckets, and tag validation. */
 @NullMarked
 package io.spillway.gateway.s3.tagging;
 

@@ -31,19 +31,19 @@ import org.slf4j.LoggerFactory;
  */
 public final class CertificateFiles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateFiles.class);
-    /** Reading two small files costs nothing, while watching a folder misses changes behind symbolic links. */
+    /** Polling two small files is cheap, whereas watching a folder misses changes behind symbolic links. */
     private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
-    /** A chain has a few KiB; whatever is larger is another file. */
+    /** A certificate chain has a few KiB, so a larger file is the wrong one. */
     private static final long MAX_BYTES = 1 << 20;
 
     private final Path certificateFile;
     private final Path keyFile;
     private final PeriodicTask watcher;
     private int checks;
-    /** The text that was read last, good or bad, so that a broken file is complained of once. */
+    /** The contents last read, valid or not, so that a broken file is logged only once. */
     private Text seen;
     private volatile Pair pair;
-    /** For handshakes that had chosen it when the files changed. */
+    /** The previous pair, for handshakes that chose it before the files changed. */
     private volatile Pair former;
 
     @SuppressWarnings("ArrayRecordComponent") // compared by Arrays.equals only
@@ -53,7 +53,7 @@ public final class CertificateFiles implements AutoCloseable {
         }
     }
 
-    /** A certificate, followed by those that signed it, and its key. */
+    /** A certificate chain and its private key. */
     @SuppressWarnings("ArrayRecordComponent") // as JSSE wants it; never compared
     private record Pair(String name, X509Certificate[] chain, PrivateKey key) {}
 
@@ -75,12 +75,12 @@ public final class CertificateFiles implements AutoCloseable {
         return new CertificateFiles(certificate, key, LOOK_EVERY);
     }
 
-    /** The certificate in service, for whoever wants to know when it ends. */
+    /** Returns the certificate in use. */
     public X509Certificate current() {
         return pair.chain()[0];
     }
 
-    /** Gives each handshake the pair that is newest then; for {@code SSLContext.init} as for Netty's builder. */
+    /** Returns a key manager that gives each handshake the latest certificate, for {@code SSLContext.init} or Netty. */
     public X509ExtendedKeyManager keyManager() {
         return new Newest();
     }
@@ -115,7 +115,7 @@ public final class CertificateFiles implements AutoCloseable {
     private static byte[] read(Path file) throws CertificateException {
         try {
             if (Files.size(file) > MAX_BYTES) {
-                throw new CertificateException(file + " is larger than 1 MiB, so it is no certificate and no key");
+                throw new CertificateException(file + " is larger than 1 MiB, too large for a certificate or key");
             }
             return Files.readAllBytes(file);
         } catch (NoSuchFileException _) {
@@ -131,7 +131,7 @@ public final class CertificateFiles implements AutoCloseable {
             chain = CertificateFactory.getInstance("X.509")
                     .generateCertificates(new ByteArrayInputStream(text.certificate())).toArray(X509Certificate[]::new);
         } catch (CertificateException e) {
-            LOG.debug("{} is not read as a certificate", certificateFile, e);
+            LOG.debug("{} cannot be parsed as a certificate", certificateFile, e);
         }
         if (chain.length == 0) {
             throw new CertificateException(certificateFile
@@ -147,7 +147,7 @@ public final class CertificateFiles implements AutoCloseable {
         }
     }
 
-    /** The key of another certificate would fail at every handshake, and say nothing before. */
+    /** Checks that the key matches the certificate; otherwise the error would appear only in handshakes. */
     private static void requireOwner(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {
         Signature signature = Signature.getInstance(switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
@@ -162,7 +162,7 @@ public final class CertificateFiles implements AutoCloseable {
         }
     }
 
-    /** Goes by the names of the pairs, so that one handshake never mixes the certificate of one with the key of another. */
+    /** Looks pairs up by alias, so that a handshake never mixes one pair's certificate with another's key. */
     private final class Newest extends X509ExtendedKeyManager {
         private @Nullable Pair named(String name) {
             return Stream.of(pair, former).filter(each -> each.name().equals(name)).findFirst().orElse(null);

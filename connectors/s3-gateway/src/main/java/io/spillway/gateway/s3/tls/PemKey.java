@@ -20,8 +20,8 @@ import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 
 /**
- * Reads a private key as tools write it: PKCS#8 (certbot, mkcert, today's OpenSSL), PKCS#1 ({@code RSA PRIVATE KEY}) and
- * SEC 1 ({@code EC PRIVATE KEY}, as acme.sh has it). Java reads the first alone, so the others are put into its envelope.
+ * Reads a PEM private key in PKCS#8 (certbot, mkcert, OpenSSL), PKCS#1 ({@code RSA PRIVATE KEY}) or SEC 1
+ * ({@code EC PRIVATE KEY}, from acme.sh). Java reads only PKCS#8, so the others are wrapped in it.
  */
 final class PemKey {
     private static final Pattern BLOCK = Pattern
@@ -44,7 +44,7 @@ final class PemKey {
                 case "RSA PRIVATE KEY" -> Pkcs8.ofRsa(der);
                 case "EC PRIVATE KEY" -> Pkcs8.ofEc(der);
                 case "ENCRYPTED PRIVATE KEY" ->
-                    throw new InvalidKeyException("it has a passphrase; take it off: openssl pkey -in OLD -out NEW");
+                    throw new InvalidKeyException("it has a passphrase; remove it with: openssl pkey -in OLD -out NEW");
                 case String other -> throw new InvalidKeyException("a key of the form " + other + "; " + REMEDY);
             }));
         } catch (InvalidKeySpecException e) {

@@ -1,4 +1,4 @@
-/** Certificates for ports that speak TLS, from files that may change at any time. Not only the S3 port uses them. */
+/** TLS certificates that reload when their files change. The S3 port and other ports share this code. */
 @NullMarked
 package io.spillway.gateway.s3.tls;
 

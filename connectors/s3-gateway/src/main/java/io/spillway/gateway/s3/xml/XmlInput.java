@@ -15,7 +15,7 @@ import io.spillway.gateway.s3.error.S3Exception;
  * namespaces, since clients differ in them.
  */
 public final class XmlInput {
-    /** No request of S3 nests deeper than four. */
+    /** No S3 request nests deeper than four levels. */
     private static final int MAX_DEPTH = 8;
 
     private final XMLStreamReader reader;
@@ -73,7 +73,7 @@ public final class XmlInput {
                     }
                 }
                 default -> {
-                    // Comments, processing instructions and white space say nothing.
+                    // Comments, processing instructions and white space are ignored.
                 }
             }
         }
@@ -83,7 +83,7 @@ public final class XmlInput {
         return reader.getLocalName();
     }
 
-    /** The text of the child that was stepped to, which has no children of its own. */
+    /** Reads the text of the current element, which must have no children. */
     public String text() throws S3Exception {
         try {
             String text = reader.getElementText();

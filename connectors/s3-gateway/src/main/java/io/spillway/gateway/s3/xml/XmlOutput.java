@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 
-/** Writes an answer, element by element, into one buffer: a listing's keys can be six times as long there. */
+/** Writes an XML response into a single buffer, because escaping can make a listing's keys six times as long. */
 public final class XmlOutput {
     private static final String DECLARATION = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>";
     private static final String NAMESPACE = " xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\"";
@@ -23,7 +23,7 @@ public final class XmlOutput {
         return new XmlOutput(DECLARATION, root, NAMESPACE);
     }
 
-    /** A document of another service than S3. */
+    /** Starts a document in another service's namespace. */
     public static XmlOutput in(String namespace, String root) {
         return new XmlOutput(DECLARATION, root, " xmlns=\"" + namespace + "\"");
     }
@@ -78,8 +78,8 @@ public final class XmlOutput {
     }
 
     /**
-     * Writes text. Characters that XML 1.0 has no place for are written as references to them, as S3 does: such keys
-     * are only readable with {@code encoding-type=url}.
+     * Writes escaped text. Like S3, it writes characters that XML 1.0 forbids as character references, so such keys are
+     * readable only with {@code encoding-type=url}.
      */
     public XmlOutput characters(String value) {
         int start = 0;
@@ -95,7 +95,7 @@ public final class XmlOutput {
         return this;
     }
 
-    /** Closes what is open and answers the document. */
+    /** Closes all open elements and returns the document. */
     public byte[] bytes() {
         while (!open.isEmpty()) {
             close();
@@ -103,7 +103,7 @@ public final class XmlOutput {
         return text.toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** How many characters a text has when it is written, about. */
+    /** Estimates the length of a text after escaping. */
     public static long width(String value) {
         return value.length() + 5 * value.chars().filter(c -> isEscaped((char) c)).count();
     }

@@ -17,7 +17,7 @@ public interface SwiftDirectory {
     /** Stores the document encrypted. It is backed up and replicated; a secondary site refuses the call. */
     void setAccountMetadata(AccountName account, String document) throws ObjectStoreException;
 
-    /** Exact counts. */
+    /** Returns the bucket's exact object and byte counts. */
     Usage usage(ContainerName bucket) throws ObjectStoreException;
 
     /** Asks the store's authoriser about an action that happens later, or after other steps. */

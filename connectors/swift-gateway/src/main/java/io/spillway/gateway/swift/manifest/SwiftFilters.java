@@ -45,7 +45,7 @@ public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilte
     /** How many manifests enclose the current call to the store. */
     private static final ScopedValue<Integer> DEPTH = ScopedValue.newInstance();
     private static final int MAX_DEPTH = 10;
-    /** A reader keeps their names in memory. */
+    /** A reader keeps all segment names in memory. */
     private static final int MAX_DYNAMIC_SEGMENTS = 10_000;
     private static final int BYTES_PER_SEGMENT = 200;
     /** The KiB of manifests that open reads may hold: a sixteenth of the heap. */

@@ -50,7 +50,7 @@ public record SwiftCall(RequestHead head, SwiftPath path, AccountPrincipal calle
         return needing("s3:ListBucket").with(keys -> keys.add("s3:prefix", prefix));
     }
 
-    /** For reads that complete the response to a request that the store authorises. */
+    /** Returns a system context for follow-up reads of a request that the store authorises. */
     public RequestContext internal() {
         return new RequestContext(new SystemPrincipal("swift"), context.requestId(), context.deadline());
     }

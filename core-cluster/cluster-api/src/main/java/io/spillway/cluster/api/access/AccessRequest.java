@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 /**
- * A client's request in the terms of access policies. Every call that it makes to the store is authorised by it.
+ * A client's request in the terms of access policies. It authorises every store call that the request makes.
  *
- * @param permissions all that it needs on its target, such as s3:PutObject; with none, the store denies it
- * @param source the permission that a copy needs on what it reads
- * @param keys adds its condition keys; called only if a policy or ACL is involved
- * @param acl that it asks for
+ * @param permissions all permissions that the request needs, such as s3:PutObject; the store denies an empty list
+ * @param source the permission that a copy needs on its source
+ * @param keys adds the request's condition keys; called only if a policy or ACL is involved
+ * @param acl the ACL that the request sets
  */
 public record AccessRequest(List<String> permissions, Optional<String> source, Consumer<ConditionKeys> keys,
         Optional<Acl.Request> acl) {
@@ -21,12 +21,12 @@ public record AccessRequest(List<String> permissions, Optional<String> source, C
         return permissions.equals(OPERATOR.permissions);
     }
 
-    /** Whether it is a GET, or describes what a GET would return. */
+    /** Whether the request is a GET, or describes what a GET would return. */
     public boolean readsContent() {
         return permissions.contains("s3:GetObject") || permissions.contains("s3:GetObjectVersion");
     }
 
-    /** Adds keys that are known only from the body. */
+    /** Adds condition keys that are known only from the request's body. */
     public AccessRequest with(Consumer<ConditionKeys> more) {
         return new AccessRequest(permissions, source, keys.andThen(more), acl);
     }

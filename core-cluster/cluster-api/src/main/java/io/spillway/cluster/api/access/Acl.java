@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.name.AccountName;
 /** The owner and the access control list of a bucket or an object version. */
 public record Acl(AccountName owner, List<Grant> grants) {
-    /** The name of its bucket document and of its system attribute. */
+    /** The name of the bucket document, and of the system attribute, that stores an ACL. */
     public static final String NAME = "acl";
-    /** Groups are told from accounts by their capital letter. */
+    /** A group's name begins with a capital letter, and an account's name never does. */
     public static final String EVERYONE = "AllUsers";
     public static final String AUTHENTICATED = "AuthenticatedUsers";
     public static final String LOG_DELIVERY = "LogDelivery";

@@ -14,14 +14,14 @@ import io.spillway.cluster.api.digest.Digests;
  * @param earlier the authors of former values, since an edit may have kept what they wrote
  */
 public record Authorship(String digest, Lineage last, Lineage earlier) {
-    /** The bucket documents that have a record. */
+    /** The bucket documents whose authors are recorded. */
     public static final List<String> BUCKET_KINDS = List.of(BucketAccess.POLICY, Acl.NAME, BucketAccess.OWNERSHIP,
             BucketAccess.PUBLIC_ACCESS);
-    /** Names a record after its bucket document or IAM entity. */
+    /** Appended to the name of a bucket document or IAM entity to name its authorship record. */
     public static final String SUFFIX = "-authors";
     public static final Authorship NONE = new Authorship("", Lineage.NONE, Lineage.NONE);
 
-    /** Of a bucket's present document of one kind, or of its deletion. */
+    /** Returns who wrote, or deleted, a bucket's current document of one kind. */
     public static Authorship of(Map<String, String> documents, String kind, long now) {
         String stored = documents.get(kind + SUFFIX);
         return stored == null && !documents.containsKey(kind)
@@ -29,7 +29,7 @@ public record Authorship(String digest, Lineage last, Lineage earlier) {
                 : (stored == null ? NONE : decode(stored)).verified(documents.getOrDefault(kind, ""), now);
     }
 
-    /** This record if it describes the value, or else one whose last author is unknown. */
+    /** Returns this record if its digest matches the value, and otherwise one whose last author is unknown. */
     public Authorship verified(String value, long now) {
         return digest.equals(digestOf(value)) ? this : rewritten(value, Lineage.of(Lineage.UNKNOWN, now));
     }

@@ -26,12 +26,12 @@ public record BucketAccess(Optional<AccessPolicy> policy, Optional<Ownership> ow
     public static final String DELETED = "deleted";
     public static final BucketAccess DEFAULT = of(Map.of());
 
-    /** Spelt as in S3, and stored so. */
+    /** The constants are spelt as in S3, and are stored under these names. */
     public enum Ownership {
         BucketOwnerEnforced, BucketOwnerPreferred, ObjectWriter
     }
 
-    /** Spelt as in S3, and stored so. */
+    /** The constants are spelt as in S3, and are stored under these names. */
     public enum Block {
         BlockPublicAcls, IgnorePublicAcls, BlockPublicPolicy, RestrictPublicBuckets
     }
@@ -75,7 +75,6 @@ public record BucketAccess(Optional<AccessPolicy> policy, Optional<Ownership> ow
         return ownership.orElse(Ownership.ObjectWriter) != Ownership.BucketOwnerEnforced;
     }
 
-    /** Whether nothing on the bucket allows or denies anything. */
     public boolean isPlain() {
         return policy.isEmpty() && !hasAcls();
     }

@@ -20,7 +20,7 @@ public final class ConditionKeys {
         values.computeIfAbsent(key.toLowerCase(Locale.ROOT), _ -> new ArrayList<>()).add(value.toString());
     }
 
-    /** Overrides keys that are in lower case. */
+    /** Replaces the values of the given keys, whose names must be in lower case. */
     public void replace(Map<String, List<String>> others) {
         others.forEach((key, given) -> values.put(key, new ArrayList<>(given)));
     }
@@ -32,7 +32,7 @@ public final class ConditionKeys {
         });
     }
 
-    /** Call it after aws:CurrentTime was added. */
+    /** Adds the keys of an Object Lock retention. The key aws:CurrentTime must have been added first. */
     public void addRetention(String mode, Instant until) {
         add("s3:object-lock-mode", mode);
         add("s3:object-lock-retain-until-date", until);

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.policy.access.AccessPolicy;
-/** Who a caller is within its account. */
+/** Identifies a caller within its account. */
 public sealed interface Identity {
     Identity ACCOUNT = new Account();
     Identity ANONYMOUS = new Anonymous();

@@ -16,7 +16,7 @@ public final class InternalAddresses {
         int first = bytes[0] & 0xff;
         int second = bytes[1] & 0xff;
         if (address instanceof Inet6Address) {
-            // Of all of IPv6, only 2000::/3 is public; in it, 2002::/16 and 2001::/32 carry addresses of IPv4.
+            // Only 2000::/3 is public in IPv6. Within it, 2002::/16 and 2001::/32 embed IPv4 addresses.
             return first >> 5 != 1 || (first == 0x20 && second == 2)
                     || (first == 0x20 && second == 1 && bytes[2] == 0 && bytes[3] == 0);
         }

@@ -32,7 +32,9 @@ public record Lineage(Map<String, Long> keys) {
         return new Lineage(Map.of(key, time));
     }
 
-    /** Past the limit, the oldest and newest keys stay, and those between become {@link #UNKNOWN}. */
+    /**
+     * Merges two lineages. Past the limit, the oldest and newest keys stay, and those between become {@link #UNKNOWN}.
+     */
     public Lineage and(Lineage other) {
         if (keys.isEmpty() || other.keys.isEmpty()) {
             return keys.isEmpty() ? other : this;
@@ -54,7 +56,7 @@ public record Lineage(Map<String, Long> keys) {
         return keys.getOrDefault(key, Long.MIN_VALUE) >= since.getEpochSecond();
     }
 
-    /** These keys as possible authors, which {@link #suspects} finds and {@link #has} does not. */
+    /** Returns these keys marked as possible authors, which {@link #suspects} finds and {@link #has} does not. */
     public Lineage suspected() {
         Map<String, Long> marked = new HashMap<>();
         keys.forEach((key, time) -> marked

@@ -11,54 +11,53 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.KeyRights;
 
 /**
- * All access keys of the namespace, for those who give and take them. Each change is durable, and known to {@link #find},
- * once the call has returned.
+ * Creates, disables and deletes the access keys of a namespace. Each change is durable, and visible to {@link #find},
+ * when the call returns.
  *
- * <p>A key that is not there is an {@link IllegalArgumentException}; so is an id that is given twice.
+ * <p>An unknown key or a duplicate ID causes an {@link IllegalArgumentException}.
  */
 public interface AccessKeyRegister extends AccessKeys {
     /**
-     * Records a key, and its account if that is new.
+     * Stores a key, and creates its account if necessary.
      *
-     * @param expires when it stops working for good; empty for never
+     * @param expires when the key expires; empty for never
      */
     void add(AccessKey key, Optional<Instant> expires);
 
     /**
-     * Records a key in the place of another, which works until {@code end} beside it. The successor expires when the other
-     * would have; one that has expired gets no successor.
+     * Rotates a key. The old key keeps working until {@code end}, and the new one inherits its expiry. An expired key
+     * cannot be rotated.
      */
     void replace(String id, AccessKey successor, Instant end);
 
     /**
-     * Stops a key before it expires, or with an empty {@code end} takes that back. One that has expired cannot be brought
-     * back, which is an {@link IllegalArgumentException}.
+     * Disables a key from the given time, or enables it again if {@code end} is empty. Enabling an expired key causes
+     * an {@link IllegalArgumentException}.
      */
     void endAt(String id, Optional<Instant> end);
 
-    /** Removes a key for good. */
     void remove(String id);
 
     /**
      * Removes an account with all its keys.
      *
-     * @return how many keys it had
-     * @throws IllegalArgumentException if it is not there, has buckets, or has the first key
+     * @return the number of keys removed
+     * @throws IllegalArgumentException if the account does not exist, has buckets, or owns the root key
      */
     int removeAccount(AccountName account);
 
-    /** All keys by account, then id; secrets stay behind. */
+    /** Lists all keys, without their secrets, ordered by account and ID. */
     List<KeyEntry> list();
 
     /**
-     * What is known of a key, but for its secret.
+     * An access key without its secret.
      *
-     * @param expires when it stops working for good; empty for never
-     * @param stopped when it stops or has stopped working until it is brought back: it was disabled or replaced
+     * @param expires when the key expires permanently; empty for never
+     * @param stopped from when the key is disabled or replaced, which can be undone
      */
     record KeyEntry(String id, AccountName account, KeyRights rights, Instant created, Optional<Instant> expires,
             Optional<Instant> stopped) {
-        /** When it stops or has stopped working, for whichever reason comes first; empty for never. */
+        /** Returns the earlier of the times at which the key expires and is disabled; empty for never. */
         public Optional<Instant> end() {
             return Stream.concat(expires.stream(), stopped.stream()).min(Comparator.naturalOrder());
         }

@@ -12,8 +12,8 @@ import io.spillway.cluster.api.object.RequestContext.Principal;
 @FunctionalInterface
 public interface AccessKeys {
     /**
-     * The key with this id, if it may be used now: one that was disabled or has run out is not found from the next request
-     * on. Answers from memory, since every request asks.
+     * Returns the key with this ID, unless it is disabled or expired. The lookup uses only memory, because every
+     * request needs it.
      */
     Optional<AccessKey> find(String id);
 
@@ -48,12 +48,11 @@ public interface AccessKeys {
             this(id, secret, account, KeyRights.ALL);
         }
 
-        /** Who sends a request that this key has signed. */
+        /** Returns the principal of a request that this key has signed. */
         public Principal.AccountPrincipal principal() {
             return new Principal.AccountPrincipal(account, id, rights, identity, origin);
         }
 
-        /** The same key with other rights. */
         public AccessKey with(KeyRights other) {
             return new AccessKey(id, secret, account, other, identity, origin);
         }

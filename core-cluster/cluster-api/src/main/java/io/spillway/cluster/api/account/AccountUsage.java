@@ -2,9 +2,9 @@ package io.spillway.cluster.api.account;
 
 import io.spillway.cluster.api.name.AccountName;
 
-/** What an account holds, as it was counted last, about a second ago. */
+/** An account's storage usage as of the last count, which is about a second old. */
 public record AccountUsage(AccountName account, long containers, Usage usage) {
-    /** Versions and delete markers, current or not. */
+    /** Returns the number of all versions and delete markers, current or not. */
     public long objects() {
         return usage.objects() + usage.former();
     }

@@ -3,5 +3,4 @@ package io.spillway.cluster.api.account;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 
-/** What a bucket holds. */
 public record BucketUsage(AccountName account, ContainerName bucket, Usage usage) {}

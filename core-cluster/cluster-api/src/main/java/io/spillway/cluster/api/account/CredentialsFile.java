@@ -20,7 +20,7 @@ import io.spillway.cluster.api.text.TextFile;
  * own files, and the parts of a key always come from one profile. No message repeats a value.
  */
 public final class CredentialsFile {
-    /** The address that a file of MinIO, rclone or s3cmd gives for its key. */
+    /** The entry for the endpoint that a file of MinIO, rclone or s3cmd gives with its key. */
     public static final String SERVICE = "service";
     private static final String DEFAULT = "default";
     private static final Spelling S3 = new Spelling("aws_access_key_id", "aws_secret_access_key");
@@ -42,7 +42,7 @@ public final class CredentialsFile {
             "proxy_user", List.of("proxy_user"),
             "proxy_password", List.of("proxy_password"));
 
-    /** What one maker calls the two parts of a key. */
+    /** One tool's names for the ID and the secret of a key. */
     private record Spelling(String id, String secret) {}
 
     private CredentialsFile() {}
@@ -79,7 +79,7 @@ public final class CredentialsFile {
         }
     }
 
-    /** As {@link #read}, for a command that needs an S3 key. Backblaze's keys are S3 keys too. */
+    /** Reads a file for a command that needs an S3 key. Backblaze's keys are S3 keys too. */
     public static Map<String, String> readS3(Path file) throws CredentialsException {
         Map<String, String> values = new HashMap<>(read(file));
         if (!values.containsKey(S3.id()) && !values.containsKey(B2.id())) {
@@ -90,12 +90,12 @@ public final class CredentialsFile {
         return values;
     }
 
-    /** The values of such a file's text; none for an empty text. */
+    /** Parses the text of a credentials file. A blank text has no values. */
     public static Map<String, String> parse(String text) throws CredentialsException {
         return parse(text, Optional.empty());
     }
 
-    /** As {@link #read(Path, Optional)}, for a file's text. */
+    /** Parses the text of a credentials file, as {@link #read(Path, Optional)} does. */
     public static Map<String, String> parse(String text, Optional<UnaryOperator<Map<String, String>>> vendor)
             throws CredentialsException {
         return text.isBlank() ? Map.of() : parse(text, DEFAULT, "the text of the credentials", vendor);
@@ -196,7 +196,7 @@ public final class CredentialsFile {
                 profile.name().matches("\\d*") ? "" : " under " + profile.name(), profile.remedy().formatted(absent)));
     }
 
-    /** The first of these fields that is not empty, whatever its letter case and separators. */
+    /** Returns the first of these fields that is not empty, ignoring letter case and separators. */
     private static Optional<Map.Entry<String, String>> find(Profile profile, Stream<String> names) {
         return names.map(CredentialsFile::folded).flatMap(name -> profile.fields().entrySet().stream()
                 .filter(field -> folded(field.getKey()).equals(name) && !field.getValue().isEmpty())).findFirst();

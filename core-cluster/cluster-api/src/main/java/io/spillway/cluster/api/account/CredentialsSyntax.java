@@ -30,10 +30,10 @@ final class CredentialsSyntax {
     private static final int MAX_DEPTH = 8;
 
     /**
-     * Fields that belong together.
+     * The fields of one profile.
      *
-     * @param name empty for those before any section
-     * @param remedy for a missing field, with a place for its name
+     * @param name empty for fields before the first section
+     * @param remedy the advice for a missing field, with a placeholder for its name
      */
     record Profile(String name, Map<String, String> fields, String remedy) {
         Profile(String name, String remedy) {
@@ -57,7 +57,7 @@ final class CredentialsSyntax {
         return !rows.isEmpty() && CSV_HEAD.matcher(rows.getFirst()).matches() ? csv(rows) : ini(lines);
     }
 
-    /** Also the lines of a shell script, and those that a console shows as NAME: VALUE. */
+    /** Parses INI lines, the assignments of a shell script, and the NAME: VALUE lines that a console shows. */
     private static List<Profile> ini(List<String> lines) {
         String remedy = "add the line %s = ...";
         List<Profile> profiles = new ArrayList<>(List.of(new Profile("", remedy)));
@@ -75,7 +75,7 @@ final class CredentialsSyntax {
             } else if (field.matches()) {
                 String name = field.group(1).strip();
                 String value = field.group(2).strip();
-                // People choose this one themselves, so it may hold quotes and " #".
+                // People choose a proxy password themselves, so it may contain quotes and " #".
                 profiles.getLast().fields().put(name, name.equals("proxy_password") ? value : bare(value));
             }
         }

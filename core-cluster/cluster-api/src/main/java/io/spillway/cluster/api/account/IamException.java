@@ -9,29 +9,28 @@ public final class IamException extends Exception {
         ACCESS_DENIED("AccessDenied", 403),
         /** The entity is still in use. */
         DELETE_CONFLICT("DeleteConflict", 409),
-        /** Names are compared without regard to case. */
+        /** An entity of this name exists. Names are compared without regard to case. */
         ALREADY_EXISTS("EntityAlreadyExists", 409),
-        /** Of a session token. */
+        /** The session token has expired. */
         EXPIRED_TOKEN("ExpiredToken", 403),
-        /** Of a provider's token. */
+        /** The identity provider's token has expired. */
         EXPIRED_IDENTITY("ExpiredTokenException", 400),
         /** The identity provider is down or misconfigured. */
         PROVIDER_UNREACHABLE("IDPCommunicationError", 400),
-        /** Also for actions that only AWS has. */
+        /** The action is unknown, or only AWS has it. */
         INVALID_ACTION("InvalidAction", 400),
         /** An access key or session token is unknown or revoked. */
         INVALID_TOKEN("InvalidClientTokenId", 403),
         /** A provider's token fails verification. */
         INVALID_IDENTITY("InvalidIdentityToken", 400),
-        /** Of a count or a size. */
+        /** A limit on a count or a size is exceeded. */
         LIMIT_EXCEEDED("LimitExceeded", 409),
-        /** Of any kind of policy. */
         MALFORMED_POLICY("MalformedPolicyDocument", 400),
-        /** Only for callers with the permission. */
+        /** The entity does not exist. Only callers with the permission learn that. */
         NO_SUCH_ENTITY("NoSuchEntity", 404),
         /** The session token would not fit a request. */
         TOKEN_TOO_LARGE("PackedPolicyTooLarge", 400),
-        /** Clients retry. */
+        /** The failure is temporary, so clients retry. */
         UNAVAILABLE("ServiceUnavailable", 503),
         /** A parameter is missing, malformed or unsupported. */
         VALIDATION("ValidationError", 400);

@@ -1,13 +1,16 @@
 package io.spillway.cluster.api.account;
 
-/** What an account may have only so much of. */
+/** The kinds of account quota. */
 public enum Limit {
-    /** Exact. */
+    /** The number of buckets, which is enforced exactly. */
     BUCKETS,
-    /** May be overshot by what is written in two seconds and by requests that run: it is compared with what was counted. */
+    /**
+     * The number of objects. It is compared with the last count, so running requests and two seconds of writes can
+     * exceed it.
+     */
     OBJECTS,
-    /** As {@link #OBJECTS}. Parts of open uploads count too. */
+    /** The stored bytes, including the parts of open uploads. It is enforced like {@link #OBJECTS}. */
     BYTES,
-    /** Open multipart uploads; as {@link #OBJECTS}. */
+    /** The number of open multipart uploads. It is enforced like {@link #OBJECTS}. */
     UPLOADS
 }

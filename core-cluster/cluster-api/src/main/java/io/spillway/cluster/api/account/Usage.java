@@ -1,10 +1,10 @@
 package io.spillway.cluster.api.account;
 
 /**
- * What is held.
+ * Counts of stored objects and their bytes.
  *
  * @param objects current versions
- * @param former versions that are not current, and delete markers
+ * @param former noncurrent versions and delete markers
  */
 public record Usage(long objects, long bytes, long former, long formerBytes) {
     public static final Usage NONE = new Usage(0, 0, 0, 0);

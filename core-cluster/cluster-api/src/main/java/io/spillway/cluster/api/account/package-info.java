@@ -1,6 +1,4 @@
-/**
- * Tenants as the rest of the house sees them: who is asking, with which key, and how much an account holds.
- */
+/** Accounts as other modules see them: their access keys, quotas and usage. */
 @NullMarked
 package io.spillway.cluster.api.account;
 

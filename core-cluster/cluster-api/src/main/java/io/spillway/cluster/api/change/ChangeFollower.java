@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class ChangeFollower<E> {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeFollower.class);
     private static final int PAGE = 256;
-    /** After so many deferrals in a row, one attempt at a time probes whether their cause has ended. */
+    /** After this many deferrals in a row, one attempt at a time probes whether their cause has ended. */
     private static final int MAX_DEFERRALS = 8;
     private static final long INTERVAL = Duration.ofMillis(200).toNanos();
     private static final long MIN_POLL = Duration.ofMillis(10).toNanos();
@@ -49,7 +49,7 @@ public final class ChangeFollower<E> {
     private final Ticker ticker;
     private final long started;
     private final Map<String, Lane> lanes = new HashMap<>();
-    /** The lanes without a running attempt. */
+    /** The keys that have events but no running attempt. */
     private final Queue<Lane> waiting = new PriorityQueue<>(Comparator.comparingLong(lane -> lane.due));
     private final BlockingQueue<Runnable> completions = new LinkedBlockingQueue<>();
     private long read;
@@ -134,7 +134,7 @@ public final class ChangeFollower<E> {
         return backlog;
     }
 
-    /** The log's answer, once it has dropped this follower or does not know it. */
+    /** Returns the change log's last reply if it has dropped this follower or does not know it. */
     public Optional<Feed<Change>> end() {
         return end;
     }
@@ -160,7 +160,7 @@ public final class ChangeFollower<E> {
         return read + acknowledged > before;
     }
 
-    /** Delivers until the {@link #end}. No attempt outlives the call. */
+    /** Delivers events until the change log drops this follower. No attempt outlives the call. */
     public void run() throws ObjectStoreException, InterruptedException {
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         try {

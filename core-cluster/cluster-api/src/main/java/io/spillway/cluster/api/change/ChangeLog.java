@@ -13,55 +13,58 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 
 /**
- * The change logs of the namespace's containers. Whoever wants to know what happens in a container follows it from any time
- * on. Changes come in order, at least once, so followers have to be idempotent.
+ * The change logs of all containers. A follower can start at any time, and gets the changes in order and at least once,
+ * so it must be idempotent.
  *
- * <p>A log is kept for its followers only. It is trimmed behind the slowest one; if that takes too much room, the slowest is
- * dropped and has to begin anew.
+ * <p>A log is kept only for its followers, and is trimmed behind the slowest one. If it grows too large, the slowest
+ * follower is dropped and has to start again.
  *
- * <p><b>To begin with what a container holds:</b> {@link #follow} first. Then, for each {@link #page}, carry out all changes
- * up to the page's position and none behind it, and take over the page. Nothing that was deleted comes back this way.
+ * <p><b>For an initial sync,</b> call {@link #follow} first. Then, for each {@link #page}, apply exactly the changes up
+ * to the page's position, and then the page. That order brings no deleted object back.
  */
 public interface ChangeLog {
-    /** Follows a container from its present position on. One that follows already goes on where it is. */
+    /** Follows a container from its current position. An existing follower keeps its position. */
     void follow(String follower, ContainerRef container) throws ObjectStoreException;
 
-    /** Ends this; nothing more is kept for the follower. */
+    /** Stops following a container, so that no more changes are kept for the follower. */
     void leave(String follower, ContainerRef container) throws ObjectStoreException;
 
     /**
-     * Containers in which something waits for this follower, at most {@code limit}, in an order that stays. To give each its
-     * turn, go on behind the last one.
+     * Lists, in a stable order, at most {@code limit} containers with unread changes for this follower. To serve all
+     * fairly, continue after the last one.
      */
     List<ContainerRef> pending(String follower, Optional<ContainerRef> after, int limit) throws ObjectStoreException;
 
-    /** What comes behind the last acknowledged change, in order, at most {@code limit}. */
+    /** Returns, in order, at most {@code limit} changes after the last acknowledged one. */
     default Feed<Change> read(String follower, ContainerRef container, int limit) throws ObjectStoreException {
         return read(follower, container, 0, limit);
     }
 
-    /** The same behind a later change, for one who leaves some open and goes on. */
+    /** Returns the changes after a later position, for a follower that reads ahead of its acknowledgements. */
     Feed<Change> read(String follower, ContainerRef container, long after, int limit) throws ObjectStoreException;
 
     /** Moves the follower's durable position; moving it back is not possible and has no effect. */
     void acknowledge(String follower, ContainerRef container, long position) throws ObjectStoreException;
 
-    /** What the container holds behind a mark, by key, and of each key the latest first; at most {@code limit} slots. */
+    /** Lists at most {@code limit} versions after a cursor, ordered by key and newest first. */
     Page page(ContainerRef container, Optional<Mark> after, int limit) throws ObjectStoreException;
 
-    /** What a follower gets to read. */
+    /** The result of reading a change log. */
     sealed interface Feed<T> {
-        /** Empty if there is nothing new. */
+        /** The next changes; the list is empty if there are none. */
         record Changes<T>(List<T> changes) implements Feed<T> {
             public Changes {
                 changes = List.copyOf(changes);
             }
         }
 
-        /** It was too slow, or the container was restored from a backup. It has to follow and begin anew. */
+        /**
+         * The follower was too slow, or the container was restored from a backup. It must follow again and
+         * resynchronise.
+         */
         record Dropped<T>(long position) implements Feed<T> {}
 
-        /** It does not follow. */
+        /** The caller does not follow this container. */
         record Stranger<T>() implements Feed<T> {}
     }
 
@@ -77,7 +80,7 @@ public interface ChangeLog {
             return stamp.position();
         }
 
-        /** The event that a change is; empty if S3 knows none of this kind. */
+        /** Returns the S3 event for this change; empty if S3 has none of this kind. */
         public Optional<ObjectEvent> event() {
             Origin.Way way = origin.way();
             return switch (kind) {
@@ -95,32 +98,33 @@ public interface ChangeLog {
                 case RECALLED -> Optional.of(ObjectEvent.BACK);
                 case RESTORING -> Optional.of(ObjectEvent.RESTORING);
                 case RESTORED -> Optional.of(ObjectEvent.RESTORED);
-                // The same object copied onto itself.
+                // S3 changes attributes by copying an object onto itself.
                 case ATTRIBUTES -> Optional.of(ObjectEvent.COPY);
                 case ACL, LOCK, RELEASED, STORED, SETTINGS, MISSED -> Optional.empty();
             };
         }
 
-        /** What happened. */
         public enum Kind {
             PUT,
             /** A delete that left a delete marker. */
             MARKER,
-            /** A version, or a marker, is gone for good. */
+            /** A version or a delete marker was deleted permanently. */
             DELETE,
             /** A client deleted an object that was not here, while a lost site may have had it. */
             MISSED, ATTRIBUTES, TAGS,
             /** All tags were deleted. */
             UNTAGGED,
-            /** Its retention or legal hold. */
+            /** A version's retention or legal hold changed. */
             LOCK,
-            /** The bytes are in a target too; the local ones are gone; they are back, and the target has them no more. */
+            /**
+             * A copy in a target was committed; the local copy was deleted; the data was brought back from the target.
+             */
             TIERED, RELEASED, RECALLED,
-            /** It has another storage policy, exemption or time of its last read. */
+            /** A version's storage policy, exemption or time of last read changed. */
             STORED,
-            /** The container's own tags, limits, versioning, locks or notifications. */
+            /** The container's tags, quotas, versioning, Object Lock or notifications changed. */
             SETTINGS,
-            /** A version's access control list. */
+            /** A version's access control list changed. */
             ACL,
             /** A RestoreObject request was accepted, or is complete. From format level 25, for notification rules only. */
             RESTORING, RESTORED
@@ -136,26 +140,26 @@ public interface ChangeLog {
     record Stamp(long epoch, long position) {}
 
     /**
-     * What stands, or stood, under a key and the version id that clients use.
+     * The version that is, or was, stored under a key and a client-visible version ID.
      *
-     * @param publicId empty in a container that never had versions; such a slot is {@link VersionId#NULL}
-     * @param version never used twice
-     * @param former the version that was current until a put or a marker; empty if there was none
+     * @param publicId empty in a container that never had versioning, where it means {@link VersionId#NULL}
+     * @param version the internal ID, which is never used twice
+     * @param former the version that a PUT or a delete marker replaced as the current one
      * @param size 0 for a delete marker, which has no ETag either
      */
     record Slot(ObjectKey key, Optional<VersionId> publicId, VersionId version, Optional<VersionId> former, long size,
             String etag) {}
 
-    /** Some slots of a container, all as of one position. */
+    /** A page of a container's versions, all as of one log position. */
     record Page(long position, List<Held> slots, Optional<Mark> next) {
         public Page {
             slots = List.copyOf(slots);
         }
     }
 
-    /** What a slot holds. The highest stamp of a key is its latest. */
+    /** A stored version or delete marker. The one with the highest stamp is the latest of its key. */
     record Held(Slot slot, Stamp stamp, Instant modified, boolean marker) {}
 
-    /** Where a page ends. */
+    /** The cursor at which the next page begins. */
     record Mark(ObjectKey key, long position) {}
 }

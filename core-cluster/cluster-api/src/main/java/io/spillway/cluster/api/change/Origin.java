@@ -3,13 +3,14 @@ package io.spillway.cluster.api.change;
 import java.util.Optional;
 
 /**
- * Who asked for a change, and how it came about.
+ * Who requested a change, and how it was made.
  *
- * @param by the id of an access key, or the part of the appliance that acted, such as {@code policy cold}
- * @param request by which a client asked for it. It is kept for changes that somebody follows, so that others pay nothing for it
+ * @param by the ID of an access key, or the component that acted, such as {@code policy cold}
+ * @param request the client's request; stored only if the bucket has followers, so that other buckets pay nothing for
+ *     it
  */
 public record Origin(String by, Way way, Optional<Request> request) {
-    /** Whatever the appliance does by itself. */
+    /** The origin of changes that the appliance makes by itself. */
     public static final Origin APPLIANCE = new Origin("spillway", Way.DIRECT);
 
     /** Begins the origin of a function's writes, {@code function:NAME:DEPTH}, and its name as a follower. */
@@ -22,21 +23,21 @@ public record Origin(String by, Way way, Optional<Request> request) {
     /**
      * A client's request.
      *
-     * @param id as its answer names it
-     * @param address that it came from
+     * @param id the request ID in the response
+     * @param address the client's address
      */
     public record Request(String id, String address) {}
 
-    /** What tells changes of one kind apart. */
+    /** How a change was made, which selects its S3 event. */
     public enum Way {
         DIRECT,
         /** The object was copied from another one. */
         COPY,
-        /** The object was put together of the parts of an upload. */
+        /** The object was assembled from the parts of a multipart upload. */
         UPLOAD,
-        /** A rule asked for it, and no person. */
+        /** A policy or lifecycle rule made the change. */
         RULE,
-        /** A browser posted it in a form. From format level 25. */
+        /** A browser posted the object in a form. Needs format level 25. */
         FORM
     }
 }

@@ -38,7 +38,7 @@ public final class Digests {
         }
     }
 
-    /** Consumes the remaining bytes. */
+    /** Returns the CRC-32C of the buffer's remaining bytes, and consumes them. */
     public static int crc32c(ByteBuffer bytes) {
         var crc = new CRC32C();
         crc.update(bytes);

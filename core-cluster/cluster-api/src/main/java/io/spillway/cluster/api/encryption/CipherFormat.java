@@ -9,12 +9,15 @@ import io.spillway.cluster.api.format.FormatLevel;
  * docs/internals/formats/server-side-encryption.md.
  */
 public enum CipherFormat {
-    /** Keeps the length, and authenticates nothing. */
+    /** AES-CTR keeps the length, and authenticates nothing. */
     CTR("1", FormatLevel.V24, DataKey.BYTES, 0),
-    /** A tag follows each block. */
+    /** AES-GCM appends an authentication tag to each block. */
     GCM("2", FormatLevel.V25, 2 * DataKey.BYTES, 16);
 
-    /** Of plaintext, as in encrypted targets. Larger blocks would delay the JIT compiler, which counts calls before it uses AES instructions. */
+    /**
+     * The plaintext bytes of a block, as in encrypted targets. Larger blocks would delay the JIT compiler, which counts
+     * calls before it uses AES instructions.
+     */
     public static final int BLOCK = 16 << 10;
 
     private final String number;

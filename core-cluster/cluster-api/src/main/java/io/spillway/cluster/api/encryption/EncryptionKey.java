@@ -5,7 +5,7 @@ import java.util.HexFormat;
 
 /** The key of an account, which wraps the key of each of its objects in a target. */
 public final class EncryptionKey {
-    /** Of the secret: AES-256. */
+    /** The secret is an AES-256 key. */
     public static final int SECRET_BYTES = 32;
     public static final int ID_BYTES = 16;
 
@@ -13,9 +13,9 @@ public final class EncryptionKey {
     private final byte[] secret;
 
     /**
-     * Takes a key that was made before.
+     * Wraps an existing key.
      *
-     * @param id 32 hex digits, which tell nothing of whose it is
+     * @param id 32 hex digits, which do not reveal the key's account
      */
     public EncryptionKey(String id, byte[] secret) {
         if (HexFormat.of().parseHex(id).length != ID_BYTES || secret.length != SECRET_BYTES) {
@@ -38,12 +38,11 @@ public final class EncryptionKey {
         return id;
     }
 
-    /** The bytes to be kept safe. */
     public byte[] secret() {
         return secret.clone();
     }
 
-    /** Never the secret. */
+    /** Returns only the ID, so that logs never contain the secret. */
     @Override
     public String toString() {
         return "encryption key " + id;

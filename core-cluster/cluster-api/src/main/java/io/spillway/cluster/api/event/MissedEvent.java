@@ -3,11 +3,10 @@ package io.spillway.cluster.api.event;
 import java.time.Instant;
 
 /**
- * What a webhook did not get, and will not.
+ * An event that was not delivered to a webhook and will not be retried.
  *
- * @param what the event, or how many
+ * @param what the event, or the number of events
  */
 public record MissedEvent(Instant time, String bucket, String what, String reason) {
-    /** So many are kept of each webhook. */
     public static final int KEPT = 100;
 }

@@ -5,11 +5,11 @@ import java.util.List;
 import io.spillway.cluster.api.name.ObjectKey;
 
 /**
- * Tells a webhook of some events of a bucket.
+ * Sends some events of a bucket to a webhook.
  *
- * @param kind how the client has called the receiver
- * @param arn as the client wrote it
- * @param events as {@link ObjectEvent#named} takes them
+ * @param kind the type of destination that the client named
+ * @param arn the destination as the client wrote it
+ * @param events names that {@link ObjectEvent#named} accepts
  */
 public record NotificationRule(String id, Kind kind, String arn, String webhook, List<String> events, String prefix,
         String suffix) {
@@ -27,7 +27,7 @@ public record NotificationRule(String id, Kind kind, String arn, String webhook,
                 && events.stream().anyMatch(name -> ObjectEvent.named(name).contains(event));
     }
 
-    /** As whom the webhook follows the bucket's changes. */
+    /** Returns the name under which the webhook follows the bucket's change log. */
     public String follower() {
         return follower(webhook);
     }

@@ -3,20 +3,20 @@ package io.spillway.cluster.api.event;
 import java.util.Arrays;
 import java.util.List;
 
-/** What can happen to an object, by the names of S3's event notifications. */
+/** Lists the object event types, named as in S3's event notifications. */
 public enum ObjectEvent {
     PUT("ObjectCreated:Put"), POST("ObjectCreated:Post"), COPY("ObjectCreated:Copy"), COMPLETE(
             "ObjectCreated:CompleteMultipartUpload"),
-    /** A version or a marker was deleted for good. */
+    /** A version or a delete marker was deleted permanently. */
     DELETE("ObjectRemoved:Delete"), MARKER("ObjectRemoved:DeleteMarkerCreated"), TAGS("ObjectTagging:Put"), UNTAGGED(
             "ObjectTagging:Delete"),
-    /** The bytes are on the volumes again. */
+    /** The object was recalled to the local volumes. */
     BACK("ObjectRestore:Completed"),
     /** A client asked for an archived object, and it has become readable. */
     RESTORING("ObjectRestore:Post"), RESTORED("ObjectRestore:Completed"),
-    /** A rule deleted it. */
+    /** A rule expired the object. */
     EXPIRED("LifecycleExpiration:Delete"), EXPIRED_MARKER("LifecycleExpiration:DeleteMarkerCreated"),
-    /** The bytes are in a target. */
+    /** The object was moved to a target. */
     MOVED("LifecycleTransition");
 
     private static final String PREFIX = "s3:";
@@ -28,12 +28,12 @@ public enum ObjectEvent {
         this.title = title;
     }
 
-    /** As it stands in a message, such as {@code ObjectCreated:Put}. */
+    /** Returns the name that a notification carries, such as {@code ObjectCreated:Put}. */
     public String title() {
         return title;
     }
 
-    /** The events that a name in a rule stands for, such as {@code s3:ObjectCreated:*}; none if S3 or Spillway knows it not. */
+    /** Returns the events that a name such as {@code s3:ObjectCreated:*} matches; none if the name is unknown. */
     public static List<ObjectEvent> named(String name) {
         if (!name.startsWith(PREFIX)) {
             return List.of();

@@ -19,9 +19,9 @@ public enum FormatLevel {
      */
     V26(26);
 
-    /** Of data and peers that name no level. */
+    /** The level of data and peers that name none. */
     public static final FormatLevel BASE = V23;
-    /** The highest that this release reads and writes; new installations start at it. */
+    /** The highest level that this release reads and writes. New installations start at it. */
     public static final FormatLevel NEWEST = V26;
 
     private final int number;
@@ -30,7 +30,7 @@ public enum FormatLevel {
         this.number = number;
     }
 
-    /** As {@code spillway node version} prints it. */
+    /** Returns the number that {@code spillway node version} prints. */
     public int number() {
         return number;
     }

@@ -22,10 +22,10 @@ public interface History {
     /** The most keys of one {@link #rollBack}; with the longest keys they still fit a log entry. */
     int MAX_KEYS = 100;
 
-    /** Stands for the access key in the {@link Activity} of a rollback, which counts nothing. */
+    /** Stands for the access key in the {@link Activity} of a rollback, whose changes are not counted. */
     String ROLLBACK = "rollback";
 
-    /** Counts the changes of buckets and policies. */
+    /** Returns a counter that rises with each change of a bucket or a policy. */
     long registryPosition();
 
     /**
@@ -35,7 +35,7 @@ public interface History {
      */
     void configure(ContainerRef bucket, Duration keep, Optional<String> target) throws ObjectStoreException;
 
-    /** A short read. It also answers for a deleted bucket that still has a history. */
+    /** Returns a bucket's state with one short read. It also works for a deleted bucket that still has a history. */
     State state(ContainerRef bucket) throws ObjectStoreException;
 
     /**
@@ -53,7 +53,7 @@ public interface History {
         }
     }
 
-    /** Counts what is set aside and what is unprotected, which takes as long as those are many. */
+    /** Counts the versions in the history and those that are unprotected. The time grows with their number. */
     Totals totals(ContainerRef bucket) throws ObjectStoreException;
 
     /** @param local the part of {@code kept} that has not been released from the volumes */
@@ -73,16 +73,24 @@ public interface History {
         VERSIONS,
         /** A newer version is locked and stays, so the earlier one has to be copied on top of it. */
         COPY,
-        /** What the key held no longer exists, or is not known. The key stays as it is. */
+        /** The key's earlier content no longer exists or is unknown, so the key is left unchanged. */
         GONE,
         /** A client has written the key since the rollback was planned. It stays as it is. */
         SKIPPED
     }
 
-    /** @param version that was current at that moment; empty if there was none */
+    /**
+     * What a rollback does to one key.
+     *
+     * @param version the version that was current at the target time; empty if there was none
+     */
     record Step(ObjectKey key, Action action, Optional<Generation> version) {}
 
-    /** @param next the key behind which the next page begins; empty at the end */
+    /**
+     * A page of a rollback's plan.
+     *
+     * @param next the key after which the next page begins; empty at the end
+     */
     record Steps(List<Step> steps, Optional<ObjectKey> next) {}
 
     /**
@@ -129,7 +137,10 @@ public interface History {
     /** Returns the period of a wrong clock that makes a moment ambiguous, if there is one. */
     Optional<Uncertain> uncertainty(ContainerRef bucket, Instant moment) throws ObjectStoreException;
 
-    /** Asked once a {@link Action#COPY} has noted the version that it will cover: has no client written the key since the plan? */
+    /**
+     * Checks, once a {@link Action#COPY} has noted the version that it will cover, that no client has written the key
+     * since the plan.
+     */
     interface Recheck {
         boolean stillNeedsCopy() throws ObjectStoreException;
     }
@@ -139,7 +150,10 @@ public interface History {
 
     record Listing(List<Entry> entries, Optional<String> next) {}
 
-    /** What a folder held at a moment, behind the {@code next} of the page before. A page may be empty and not the last. */
+    /**
+     * Lists what a folder held at a moment, after the {@code next} of the previous page. A page may be empty without
+     * being the last.
+     */
     Listing list(ContainerRef bucket, Instant moment, String folder, String after) throws ObjectStoreException;
 
     /**
@@ -149,34 +163,41 @@ public interface History {
      */
     record Activity(Instant period, String by, Instant first, long overwrites, long deletes) {}
 
-    /** By period, oldest first; the step is a whole number of minutes. */
+    /** Returns the overwrites and deletes of each period, oldest first. The step must be a whole number of minutes. */
     List<Activity> activity(ContainerRef bucket, Instant from, Duration step) throws ObjectStoreException;
 
     /** Unusually many overwrites and deletes that nobody has rolled back or dismissed. */
     record OpenWave(Instant start, String by, long overwrites, long deletes) {}
 
-    /** @param settled changes up to this time belong to no wave any more */
+    /**
+     * A bucket's waves of mass overwrites or deletes.
+     *
+     * @param settled the time up to which changes no longer count towards a wave
+     */
     record Waves(Optional<OpenWave> open, Instant settled) {
         public static final Waves NONE = new Waves(Optional.empty(), Instant.EPOCH);
     }
 
-    /** Returns what the bucket remembers of waves. Empty below format level 26, which the next two methods need. */
+    /**
+     * Returns the stored waves of mass changes. Empty below format level 26, which {@link #noteWave} and
+     * {@link #settleWave} need.
+     */
     Optional<Waves> waves(ContainerRef bucket) throws ObjectStoreException;
 
-    /** Remembers a wave in place of the open one, unless its start has been settled. */
+    /** Stores a wave of mass changes in place of the open one, unless its start has been dismissed. */
     void noteWave(ContainerRef bucket, OpenWave wave) throws ObjectStoreException;
 
-    /** Ends the open wave, and settles all changes so far. */
+    /** Dismisses the open wave of mass changes, and all changes so far. */
     void settleWave(ContainerRef bucket) throws ObjectStoreException;
 
-    /** Ends the history before a moment. Its versions go within seconds. */
+    /** Discards the history before a moment. Its versions are deleted within seconds. */
     void purge(ContainerRef bucket, Instant before) throws ObjectStoreException;
 
     /** Deleted buckets whose files still exist, the latest of a name first. */
     List<ContainerEntry> deleted();
 
     /**
-     * Lists a deleted bucket again, empty and with its settings.
+     * Brings a deleted bucket back, empty and with its settings.
      *
      * @throws ObjectStoreException.Unavailable if its name is taken, or its file is gone
      */

@@ -32,40 +32,43 @@ public interface ProtectionQueue {
     /** Why a version is in the queue. Only those that wait hold the recovery point back. */
     enum Standing {
         WAITING,
-        /** A hold keeps it on the premises. */
+        /** A hold rule keeps the version on the premises. */
         HELD,
-        /** Its bytes are gone. */
+        /** The version's data is lost. */
         LOST
     }
 
     /** A version, with the time of its write; the epoch if it is older than the protection. */
     record Queued(Candidate version, Instant time) {}
 
-    /** In the order of their times, from a time or behind one of them. */
+    /** Lists queued versions in the order of their writes, from a time or after a version. */
     List<Queued> page(ContainerRef bucket, Standing standing, Instant from, Optional<VersionId> after, int limit)
             throws ObjectStoreException;
 
-    /** A version that waits again does so from now on. */
+    /** Changes the status of queued versions. A version that is set to waiting waits from now on. */
     void mark(ContainerRef bucket, List<VersionId> versions, Standing standing) throws ObjectStoreException;
 
     /**
-     * Notes a recovery point. The target must hold a backup that was begun after {@code before} was read.
+     * Publishes a recovery point. The target must hold a backup that was begun after {@code before} was read.
      *
-     * @param time when that was
+     * @param time when {@code before} was read
      */
     void publish(ContainerRef bucket, Progress before, Instant time) throws ObjectStoreException;
 
-    /** Versions that were set aside together. */
+    /** Versions that entered the history together. */
     record Batch(long id, List<Candidate> versions) {}
 
-    /** The oldest batch that was set aside before a time, is not released, and has no version that waits. */
+    /**
+     * Returns the oldest history batch before a time that still has its local copies, and no version that awaits
+     * protection.
+     */
     Optional<Batch> unreleased(ContainerRef bucket, Instant before) throws ObjectStoreException;
 
     void released(ContainerRef bucket, long batch) throws ObjectStoreException;
 
     /**
-     * Gives up the remote copies of versions that are on the volumes too and have no open intent. The caller has read the local
-     * bytes. In a protected bucket they wait again.
+     * Drops the protection copies of versions that are also local and have no open intent. The caller must have read
+     * the local data. In a protected bucket the versions are queued again.
      */
     void dropCopies(ContainerRef bucket, List<Generation> versions) throws ObjectStoreException;
 }

@@ -1,6 +1,5 @@
 package io.spillway.cluster.api.job;
 
-/** What an operator can ask of a job. */
 public enum JobAction {
     PAUSE, RESUME, CANCEL;
 

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /** Rows of jobs that format 24 does not have. Below level 25 they stay in this node's memory, as they do when the directory is full or damaged. */
 public final class JobHistory implements KeptTexts {
-    /** Followed by the ID of a bucket move, whose own order is removed when it is cancelled. */
+    /** The row prefix for a cancelled bucket move, whose own row is removed by the cancellation. */
     public static final String CANCELLED = "cancelled-job/";
 
     private final KeptTexts stored;

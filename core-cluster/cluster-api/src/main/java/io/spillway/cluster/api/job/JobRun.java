@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /** The work on one job in one state, on a thread of its own. It stops when that state changes, or when this node stops leading. */
 public final class JobRun<J extends StoredJob<J>> {
     private static final Logger LOG = LoggerFactory.getLogger(JobRun.class);
-    /** About a minute of retries. */
+    /** This many failures take about a minute of retries. */
     private static final int STUCK_AFTER = 7;
 
     private final JobRunner<J> runner;
@@ -56,7 +56,7 @@ public final class JobRun<J extends StoredJob<J>> {
         return state;
     }
 
-    /** Long steps wait by it, and ask it whether to stop. */
+    /** Returns the throttle with which long steps wait, and which tells them to stop. */
     public Throttle throttle() {
         return throttle;
     }
@@ -90,7 +90,6 @@ public final class JobRun<J extends StoredJob<J>> {
         return stuck;
     }
 
-    /** Failed steps in a row. */
     public int failures() {
         return failures.get();
     }

@@ -33,12 +33,15 @@ import org.slf4j.LoggerFactory;
  */
 public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
-    /** More are a script that has lost its way. */
+    /** More open jobs than this suggest a runaway script. */
     protected static final int MAX_OPEN = 20;
     private static final Duration PLAN_KEPT = Duration.ofDays(1);
-    /** How soon a new leader takes the jobs up. */
+    /** How soon a new leader resumes the jobs. */
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
-    /** Looks that a leader without work skips. It still reads now and then, in case it has missed a change of leader. */
+    /**
+     * The number of polls that an idle leader skips. It still reads occasionally, in case it has missed a change of
+     * leader.
+     */
     private static final int IDLE_LOOKS = 30;
     private static final Duration CLOSING = Duration.ofSeconds(4);
 
@@ -178,7 +181,7 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
         return row(id).map(row -> live(read(id, row)));
     }
 
-    /** Whether a job's steps keep failing, or it has said that it cannot go on without an operator. */
+    /** Returns whether a job's steps keep failing, or the job needs an operator to continue. */
     public final boolean isBlocked(String id) {
         JobRun<J> run = runs.get(id);
         return run != null && run.waitingFor().isPresent() && (run.isStuck() || run.failures() > 0);
@@ -220,7 +223,10 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
         return new JobRefusedException(noun + " " + job.id() + " cannot be " + verb + ": it is " + job.state().label());
     }
 
-    /** Stores a new job, unless {@code maxOpen} are not over. It makes room in the history, and drops old plans. */
+    /**
+     * Stores a new job, unless {@code maxOpen} jobs are unfinished. It also removes the oldest finished jobs and
+     * outdated plans.
+     */
     protected final synchronized J add(J job, int maxOpen) throws JobRefusedException, ObjectStoreException {
         UnreadableRowException occupied = unreadable().get(job.id());
         if (occupied != null) {
@@ -255,7 +261,7 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
         return live(read(id, row));
     }
 
-    /** Returns the row. */
+    /** Stores a job, and returns its encoded row. */
     protected String store(J job) throws ObjectStoreException {
         // Even a write that fails may have been applied.
         idleLooks = 0;
@@ -275,7 +281,7 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
     final synchronized void checkpoint(JobRun<J> run, JobRun.Change<J> change) throws ObjectStoreException {
         if (!owns(run)) {
             run.throttle().stop();
-            throw new CancellationException("it is not run here any more");
+            throw new CancellationException("the job no longer runs on this node");
         }
         J before = read(run.job().id(), run.row);
         J next = change.apply(run.job().in(run.state()));
@@ -290,7 +296,7 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
         }
     }
 
-    /** Runs nothing before this. It may be repeated, also after {@link #close}. */
+    /** Starts running jobs. It may be called again, also after {@link #close}. */
     public synchronized void start() {
         if (timer.isEmpty()) {
             idleLooks = 0;
@@ -313,7 +319,7 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
             if (!leads || !owns(run) || read(run.job().id(), run.row).state() != run.state()) {
                 run.throttle().stop();
             }
-            // Repeated at each look, because a call to the store may consume an interrupt.
+            // The interrupt is repeated at each poll, because a call to the store may consume it.
             if (run.throttle().isStopped() && interrupts()) {
                 run.thread.interrupt();
             }
@@ -346,7 +352,7 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
         runs.remove(run.job().id());
         notifyAll();
         watch(run);
-        // Any other run starts again at the next look, so that it cannot spin.
+        // Any other run starts again at the next poll, so that it cannot spin.
         if (orderly) {
             schedule();
         }
@@ -366,6 +372,6 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        runs.keySet().forEach(id -> LOG.info("{} {} is cut short, and continues from its last checkpoint", noun, id));
+        runs.keySet().forEach(id -> LOG.info("{} {} was interrupted, and will continue from its last checkpoint", noun, id));
     }
 }

@@ -2,7 +2,10 @@ package io.spillway.cluster.api.job;
 
 import java.util.Locale;
 
-/** The names are stored. A job that is {@code READY} has a plan, and starts when it is resumed. Only recurring work is {@code IDLE}. */
+/**
+ * The states of a job, which are stored by name. A {@code READY} job has a plan, and starts when it is resumed. Only
+ * recurring work is {@code IDLE}.
+ */
 public enum JobState {
     PLANNING, READY, RUNNING, PAUSED, CANCELLING, DONE, FAILED, CANCELLED, IDLE;
 

@@ -29,7 +29,9 @@ public abstract class RecurringJobs extends JobRunner<JobOrder> {
     /** The time before a job's first pass, and between two passes. */
     protected abstract Duration interval(String id);
 
-    /** Does what is due. It returns soon after the throttle is stopped, and the next pass continues from there. */
+    /**
+     * Does the work that is due. It must return soon after the throttle is stopped; the next pass continues from there.
+     */
     protected abstract void pass(String id, Throttle throttle) throws Exception;
 
     /** Lets a job's next pass begin without waiting for its interval. */

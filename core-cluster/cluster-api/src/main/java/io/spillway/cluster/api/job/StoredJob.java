@@ -11,7 +11,7 @@ public interface StoredJob<J extends StoredJob<J>> {
 
     JobState state();
 
-    /** Why it has failed, or what it waits for. */
+    /** Returns why the job has failed, or what it waits for. */
     Optional<String> problem();
 
     J in(JobState next, Optional<String> why);

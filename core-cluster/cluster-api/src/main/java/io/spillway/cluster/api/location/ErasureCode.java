@@ -5,7 +5,7 @@ package io.spillway.cluster.api.location;
  * first cell of its stripe; shorter cells are padded with zeros only for the computation.
  */
 public record ErasureCode(int data, int parity) {
-    /** One checksum block, so that the object's checksums are also those of the data fragments. */
+    /** A cell is one checksum block, so that the object's checksums are also those of the data fragments. */
     public static final int CELL = 256 << 10;
     /** Each reader and writer holds a stripe in memory, and a repair reads as many fragments. */
     public static final int MAX_DATA = 16;
@@ -34,7 +34,7 @@ public record ErasureCode(int data, int parity) {
         return fullStripes * CELL + cellLength(length, fullStripes, fragment);
     }
 
-    /** Zero for a cell beyond the end of the metachunk. */
+    /** Returns the length of one cell, which is zero beyond the end of the metachunk. */
     public int cellLength(long length, int stripe, int fragment) {
         return Math.clamp(length - (long) stripe * stripeBytes() - (fragment < data ? (long) fragment * CELL : 0), 0,
                 CELL);

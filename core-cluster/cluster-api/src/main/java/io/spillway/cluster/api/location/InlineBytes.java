@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The bytes of a small metachunk; kept and given back as they are. In a directory that was restored from a copy there are
- * none: copies leave them out.
+ * The immutable bytes of a small metachunk that the directory stores itself. They are empty after a restore from a
+ * backup that omitted them.
  */
 public final class InlineBytes {
     private final byte[] bytes;
@@ -22,7 +22,7 @@ public final class InlineBytes {
         return bytes.clone();
     }
 
-    /** Some of the bytes, to be read only. */
+    /** Returns a read-only view of a range. */
     public ByteBuffer slice(int offset, int length) {
         return ByteBuffer.wrap(bytes, offset, length).asReadOnlyBuffer();
     }

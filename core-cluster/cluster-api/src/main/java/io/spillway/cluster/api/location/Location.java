@@ -20,7 +20,7 @@ public sealed interface Location {
         };
     }
 
-    /** Here: whoever reads asks no target. */
+    /** A location on the premises, which can be read without a target. */
     sealed interface Near extends Location {}
 
     /**
@@ -35,12 +35,11 @@ public sealed interface Location {
             }
         }
 
-        /** Empty for whole copies. */
+        /** Returns the erasure code; empty for whole replicas. */
         public Optional<ErasureCode> code() {
             return replicas.getFirst().fragment().map(Fragment::code);
         }
 
-        /** How many of the files a reader needs. */
         public int needed() {
             return code().map(ErasureCode::data).orElse(1);
         }
@@ -51,13 +50,13 @@ public sealed interface Location {
         }
     }
 
-    /** In the directory itself, beside what it says of them; for small objects. */
+    /** The data of a small object, which the directory stores beside its metadata. */
     record Inline(InlineBytes bytes) implements Near {}
 
-    /** In a cloud target only. */
+    /** The data is only in a cloud target. */
     record Remote(RemoteCopy copy) implements Location {}
 
-    /** In a target, proven and committed, and still here. */
+    /** The data is verified and committed in a target, and still has its local copy. */
     record Both(Near near, RemoteCopy copy) implements Location {}
 
     /**
@@ -88,22 +87,25 @@ public sealed interface Location {
             return new ChunkReplica(chunk, node, volume, Optional.of(role));
         }
 
-        /** The file without its role, as garbage notes and lists of open reads name it. */
+        /** Returns the chunk file without its fragment role, as garbage notes and lists of open reads name it. */
         public ChunkReplica file() {
             return fragment.isEmpty() ? this : new ChunkReplica(chunk, node, volume);
         }
 
-        /** Stands for a copy that could not be written, since too few nodes were there. It is made up for later. */
+        /**
+         * Returns a placeholder for a replica that could not be written because too few nodes were up. Repair creates
+         * it later.
+         */
         public static ChunkReplica missing(ChunkId chunk) {
             return new ChunkReplica(chunk, new NodeId(NONE), new VolumeId(NONE));
         }
 
-        /** Stands for any file on a volume, in questions about that volume and its node. */
+        /** Returns a placeholder for any file on a volume, for queries about that volume and its node. */
         public static ChunkReplica anyOn(NodeId node, VolumeId volume) {
             return new ChunkReplica(new ChunkId("0".repeat(32)), node, volume);
         }
 
-        /** Whether there is such a file. */
+        /** Whether the file was written, and is not the placeholder of a missing replica. */
         public boolean isMade() {
             return !volume.value().equals(NONE);
         }

@@ -26,7 +26,7 @@ public record Redundancy(int volumes, int nodes, int crowd) {
         return new Redundancy(holders.size() - needed, nodes, counts.length == 0 ? 0 : counts[counts.length - 1]);
     }
 
-    /** Of these files of one metachunk; missing ones do not count. */
+    /** Returns the redundancy that these files give one metachunk. Missing files do not count. */
     public static Redundancy of(List<ChunkReplica> files) {
         return of(files.isEmpty() ? 1 : new Location.Local(files).needed(),
                 files.stream().filter(ChunkReplica::isMade).map(ChunkReplica::node).toList());

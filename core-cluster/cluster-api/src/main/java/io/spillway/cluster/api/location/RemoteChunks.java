@@ -26,7 +26,7 @@ public interface RemoteChunks {
 
     /** Reads over one connection and fetches nothing ahead, for a caller that stops before the end of its range. */
     RequestContext.Principal STREAMING = new RequestContext.Principal.SystemPrincipal("streaming");
-    /** For a node without targets. */
+    /** The reader of a node without targets, whose reads all fail. */
     RemoteChunks NONE = (copy, _) -> {
         throw new ObjectStoreException.Unavailable("the bytes are in target " + copy.target()
                 + ", and this node has no targets; configure it, or ask a node that has it", Duration.ofMinutes(1));
@@ -82,19 +82,19 @@ public interface RemoteChunks {
     }
 
     /**
-     * Whether bytes in two targets have to be restored before they are read, as the targets answer now: the one that reads at
-     * once may be lost. False of bytes in one target, whose class tells it.
+     * Whether data that is mirrored in two targets needs an archive restore now, because the directly readable target
+     * may be lost. False for data in one target, whose storage class decides.
      */
     default boolean needsRestore(RemoteCopy copy) throws ObjectStoreException {
         return false;
     }
 
-    /** As {@link ArchivedObjects#restoration}, of the remote object that the copy is in. */
+    /** Returns the {@link ArchivedObjects#restoration} of the remote object that holds the copy. */
     default Optional<Restoration> restoration(RemoteCopy copy) {
         return Optional.empty();
     }
 
-    /** As {@link ArchivedObjects#restore}, of the remote object that the copy is in. */
+    /** Requests a {@link ArchivedObjects#restore} of the remote object that holds the copy. */
     default Optional<Restoration> restore(RemoteCopy copy, int days, Speed speed) throws ObjectStoreException {
         throw new ObjectStoreException.Unavailable("this node restores nothing from target " + copy.target(),
                 Duration.ofMinutes(1));
@@ -102,12 +102,12 @@ public interface RemoteChunks {
 
     /** The bytes of a range, in order. A range that ends short is an error, never an early end. */
     interface RemoteBytes extends AutoCloseable {
-        /** Reads at least one byte into the buffer, or answers -1 at the range's end. */
+        /** Reads at least one byte into the buffer, or returns -1 at the end of the range. */
         int read(ByteBuffer target) throws ObjectStoreException;
 
         /**
-         * Goes back by so many of the bytes that came last, since they are damaged, and on with another copy of them. False
-         * where there is none; then nothing more is to be read.
+         * Rewinds over the last bytes, which are corrupt, and continues from a mirror. Returns false if there is none;
+         * the caller must then stop reading.
          */
         default boolean again(long bytes) throws ObjectStoreException {
             return false;

@@ -47,7 +47,7 @@ public record ContainerName(String value) implements Comparable<ContainerName> {
         return NamespaceName.of(value);
     }
 
-    /** The name that clients know. */
+    /** Returns the name without its namespace prefix, as clients know it. */
     public String local() {
         return QualifiedName.local(value);
     }

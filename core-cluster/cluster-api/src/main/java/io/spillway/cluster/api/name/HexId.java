@@ -16,13 +16,14 @@ public final class HexId {
     private HexId() {}
 
     /**
-     * Refuses what is not this many lower-case hex digits.
+     * Throws unless the value is exactly this many lower-case hex digits.
      *
-     * @param kind what the id is of, for the message
+     * @param kind the kind of ID, for the message
      */
     public static void require(String kind, String value, int digits) {
         boolean legal = value.length() == digits;
-        // By a table: no processor can foresee whether a random digit is a letter, and ids are read by the million.
+        // A lookup table avoids branches that the processor cannot predict for random digits, and IDs are read by the
+        // million.
         for (int i = 0; legal && i < digits; i++) {
             char digit = value.charAt(i);
             legal = digit < IS_DIGIT.length && IS_DIGIT[digit];
@@ -34,8 +35,7 @@ public final class HexId {
     }
 
     /**
-     * 32 digits that begin with the time, so that what is made at one time stands together in an index, and end with 80
-     * random bits.
+     * Returns 32 digits: the time, so that IDs of the same period are adjacent in an index, and then 80 random bits.
      */
     public static String inOrderOfTime(long epochMilli, RandomGenerator random) {
         HexFormat hex = HexFormat.of();
@@ -43,7 +43,7 @@ public final class HexId {
                 + hex.toHexDigits(random.nextLong());
     }
 
-    /** The time with which such an id begins. */
+    /** Returns the time with which a time-ordered ID begins. */
     static long epochMilli(String id) {
         return HexFormat.fromHexDigitsToLong(id, 0, TIME_DIGITS);
     }

@@ -9,7 +9,7 @@ public record NamespaceName(String value) {
     /** A regular expression for the optional prefix of a qualified name. */
     public static final String PREFIX = QualifiedName.PREFIX;
     private static final Pattern LEGAL = Pattern.compile(QualifiedName.NAMESPACE);
-    /** Always exists, and takes its settings from the configuration. */
+    /** The default namespace always exists, and takes its settings from the configuration. */
     public static final NamespaceName DEFAULT = new NamespaceName("default");
 
     public NamespaceName {

@@ -5,17 +5,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The namespaces besides the default one. Answers from memory. */
+/** Looks up the namespaces other than the default one, in memory. */
 @FunctionalInterface
 public interface Namespaces {
-    /** Each can have a site pairing, with its own connections and series of metrics. */
+    /** Each namespace can have a site pairing, with its own connections and series of metrics. */
     int MAX = 64;
     Namespaces NONE = Map::of;
 
-    /** In the order of their names. */
+    /** Returns the namespaces, ordered by name. */
     Map<NamespaceName, Namespace> all();
 
-    /** Empty for the default namespace. */
+    /** Returns a namespace's settings; empty for the default namespace. */
     default Optional<Namespace> find(NamespaceName name) {
         return Optional.ofNullable(all().get(name));
     }

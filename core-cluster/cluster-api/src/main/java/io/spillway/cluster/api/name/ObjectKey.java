@@ -51,7 +51,10 @@ public record ObjectKey(String value) implements Comparable<ObjectKey> {
         return value;
     }
 
-    /** The usual way is the quickest, but puts a question mark where it cannot convert; then the strict one decides. */
+    /**
+     * Encodes with the fast encoder, which replaces invalid characters by question marks. If the result has one, the
+     * strict encoder decides.
+     */
     private static byte[] encode(String value) {
         byte[] usual = value.getBytes(StandardCharsets.UTF_8);
         int at = 0;

@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
  */
 public record VersionId(String value) implements Comparable<VersionId> {
     /**
-     * What clients call {@code null}: the one version of a key that was written while its container made no versions. Used
-     * to ask for it and to name it; such a version has an id of its own besides.
+     * The ID {@code null} of S3: the one version of a key that was written while versioning was off or suspended. That
+     * version also has an internal ID of its own.
      */
     public static final VersionId NULL = new VersionId("0".repeat(32));
 
@@ -22,7 +22,7 @@ public record VersionId(String value) implements Comparable<VersionId> {
     /** Reads an id as clients write it. */
     public static VersionId parse(String text) {
         if (text.equals(NULL.value)) {
-            throw new IllegalArgumentException("a version id of zeros only is none; write " + NULL);
+            throw new IllegalArgumentException("a version ID must not be all zeros; write " + NULL);
         }
         return text.equals(NULL.toString()) ? NULL : new VersionId(text);
     }

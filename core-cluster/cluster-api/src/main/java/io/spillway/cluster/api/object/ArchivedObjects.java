@@ -10,23 +10,26 @@ public interface ArchivedObjects {
         BULK, STANDARD, EXPEDITED
     }
 
-    /** A restore that was asked for. */
+    /** The state of a requested archive restore. */
     sealed interface Restoration {
-        /** The target is at it. */
+        /** The target is still restoring the object. */
         record UnderWay() implements Restoration {}
 
-        /** The bytes can be read until then. */
+        /** The restored data can be read until {@code end}. */
         record Done(Instant end) implements Restoration {}
     }
 
-    /** What became of a restore of this object's bytes, as far as this node knows; empty if there was none, or its end has passed. */
+    /**
+     * Returns the status of the object's archive restore as this node knows it, or empty if there was none or it has
+     * expired.
+     */
     Optional<Restoration> restoration(RequestContext context, ObjectRef ref) throws ObjectStoreException;
 
     /**
-     * Asks for bytes that can be read for so many days. Objects that share a pack are restored together, by one request.
+     * Requests a restore that keeps the data readable for this many days. One request restores all objects of a pack.
      *
-     * @return what there was before: empty if this was the first request
-     * @throws ObjectStoreException.NotArchived if the bytes can be read at any time
+     * @return the previous state; empty if this was the first request
+     * @throws ObjectStoreException.NotArchived if the data is readable without a restore
      */
     Optional<Restoration> restore(RequestContext context, ObjectRef ref, int days, Speed speed)
             throws ObjectStoreException;

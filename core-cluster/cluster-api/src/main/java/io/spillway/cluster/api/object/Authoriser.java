@@ -8,17 +8,17 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 
-/** The one decision at the store's door. What it does not allow is denied. */
+/** Makes the one access decision for every call to the store. Whatever it does not allow is denied. */
 public interface Authoriser {
     /** Returns if the action is allowed, and throws {@link ObjectStoreException.AccessDenied} if not. */
     void authorise(RequestContext context, Action action, Resource resource, Stored stored) throws ObjectStoreException;
 
-    /** For a resource that has no policy or ACL: an account, or a bucket that is being created. */
+    /** Authorises an action on a resource without a policy or ACL: an account, or a bucket that is being created. */
     default void authorise(RequestContext context, Action action, Resource resource) throws ObjectStoreException {
         authorise(context, action, resource, () -> BucketAccess.DEFAULT);
     }
 
-    /** What is stored with a resource and bears on the decision. It is read only when asked for. */
+    /** Lazily reads a resource's stored settings that affect an access decision. */
     interface Stored {
         BucketAccess bucket() throws ObjectStoreException;
 
@@ -32,7 +32,7 @@ public interface Authoriser {
             return Optional.empty();
         }
 
-        /** Of the multipart upload that the call names. */
+        /** Returns who began the multipart upload that the call names. */
         default Optional<Initiator> initiator() throws ObjectStoreException {
             return Optional.empty();
         }
@@ -50,7 +50,7 @@ public interface Authoriser {
     enum Action {
         CREATE_CONTAINER, DELETE_CONTAINER, TAG_CONTAINER, SET_VERSIONING, SET_NOTIFICATIONS, SET_LIFECYCLE, CONFIGURE_CONTAINER, LOCK_CONTAINER, STAT_CONTAINER, LIST_CONTAINERS, LIST_OBJECTS, READ_OBJECT, WRITE_OBJECT, TAG_OBJECT, LOCK_OBJECT, BYPASS_GOVERNANCE, RESTORE_OBJECT, DELETE_OBJECT, BEGIN_UPLOAD, COMPLETE_UPLOAD, ABORT_UPLOAD, LIST_UPLOADS;
 
-        /** Whether it changes nothing. */
+        /** Whether the action changes nothing. */
         public boolean isRead() {
             return switch (this) {
                 case STAT_CONTAINER, LIST_CONTAINERS, LIST_OBJECTS, READ_OBJECT, LIST_UPLOADS -> true;
@@ -65,7 +65,7 @@ public interface Authoriser {
         }
     }
 
-    /** What an action is done to, with the account that owns it. */
+    /** Identifies the resource of an action and the account that owns it. */
     sealed interface Resource {
         AccountName owner();
 
@@ -73,7 +73,7 @@ public interface Authoriser {
 
         record ContainerResource(AccountName owner, ContainerName container) implements Resource {}
 
-        /** All keys of a container that begin so, as a listing asks for them; an empty prefix is the whole container. */
+        /** The keys of a container under a listing's prefix. An empty prefix is the whole container. */
         record PrefixResource(AccountName owner, ContainerName container, String prefix) implements Resource {}
 
         record ObjectResource(AccountName owner, ContainerName container, ObjectKey key) implements Resource {}

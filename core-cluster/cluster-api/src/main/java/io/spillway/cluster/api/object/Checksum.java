@@ -46,7 +46,7 @@ public record Checksum(ChecksumAlgorithm algorithm, String value, Kind kind) {
             return compareTo(SHA256) > 0;
         }
 
-        /** Bytes of a value. */
+        /** Returns the length of a checksum in bytes. */
         public int length() {
             return length;
         }

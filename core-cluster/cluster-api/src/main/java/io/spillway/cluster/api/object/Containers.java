@@ -21,15 +21,15 @@ import io.spillway.policy.lifecycle.LifecycleReader;
 /** Containers of the caller's account. */
 public interface Containers {
     /**
-     * Makes an empty container, owned by the caller's account.
+     * Creates an empty container, owned by the caller's account.
      *
-     * @param storagePolicy of objects that name none; without it the namespace's
-     * @throws ObjectStoreException.ContainerExists if the name is taken in this namespace, by whomever
+     * @param storagePolicy the default for its objects; empty for that of the namespace
+     * @throws ObjectStoreException.ContainerExists if any account has a container of this name in the namespace
      */
     void createContainer(RequestContext context, ContainerName name, Optional<StoragePolicyName> storagePolicy)
             throws ObjectStoreException;
 
-    /** The same, of a container that keeps all versions from the beginning and can lock them. */
+    /** Creates a container with versioning and Object Lock enabled. */
     void createLockingContainer(RequestContext context, ContainerName name, Optional<StoragePolicyName> storagePolicy)
             throws ObjectStoreException;
 
@@ -58,15 +58,15 @@ public interface Containers {
 
     Tags containerTags(RequestContext context, ContainerName name) throws ObjectStoreException;
 
-    /** Gives the container these tags instead of those that it had. */
+    /** Replaces the container's tags. */
     void tagContainer(RequestContext context, ContainerName name, Tags tags) throws ObjectStoreException;
 
     List<NotificationRule> notifications(RequestContext context, ContainerName name) throws ObjectStoreException;
 
     /**
-     * Tells webhooks of what happens in the container from now on, by these rules instead of those that it had.
+     * Replaces the container's notification rules, for all changes from now on.
      *
-     * @throws ObjectStoreException.NoSuchWebhook if a rule names one that no operator has added for this account
+     * @throws ObjectStoreException.NoSuchWebhook if a rule names a webhook that no operator has added for this account
      */
     void setNotifications(RequestContext context, ContainerName name, List<NotificationRule> rules)
             throws ObjectStoreException;
@@ -74,29 +74,29 @@ public interface Containers {
     Versioning versioning(RequestContext context, ContainerName name) throws ObjectStoreException;
 
     /**
-     * Says whether the container keeps what is overwritten or deleted from now on. What it has kept stays.
+     * Enables or suspends versioning. Existing versions stay.
      *
      * @param versioning {@link Versioning#ENABLED} or {@link Versioning#SUSPENDED}; there is no way back to
-     *        {@link Versioning#OFF}
-     * @throws ObjectStoreException.WrongVersioning if it is to be suspended and the container locks objects
+     *     {@link Versioning#OFF}
+     * @throws ObjectStoreException.WrongVersioning if a container with Object Lock is to be suspended
      */
     void setVersioning(RequestContext context, ContainerName name, Versioning versioning) throws ObjectStoreException;
 
-    /** How the container locks objects; empty if it does not. */
+    /** Returns the Object Lock configuration; empty if Object Lock is off. */
     Optional<ObjectLock.Settings> objectLock(RequestContext context, ContainerName name) throws ObjectStoreException;
 
     /**
-     * Has the container lock objects from now on, by these settings. Versions that are there keep what they have.
+     * Enables or configures Object Lock. Existing versions keep their locks.
      *
-     * @throws ObjectStoreException.WrongVersioning if it does not keep all versions
+     * @throws ObjectStoreException.WrongVersioning if versioning is not enabled
      */
     void setObjectLock(RequestContext context, ContainerName name, ObjectLock.Settings settings)
             throws ObjectStoreException;
 
-    /** By which rules objects of the container move and expire, beside its policy; empty without any. */
+    /** Returns the S3 lifecycle configuration, which applies beside the container's policy. */
     Optional<StoredLifecycle> lifecycle(RequestContext context, ContainerName name) throws ObjectStoreException;
 
-    /** Gives the container this configuration instead of the one that it had; empty for none. */
+    /** Replaces the lifecycle configuration; an empty one deletes it. */
     void setLifecycle(RequestContext context, ContainerName name, Optional<StoredLifecycle> lifecycle)
             throws ObjectStoreException;
 
@@ -127,7 +127,7 @@ public interface Containers {
             this(document, smallObjects, 0);
         }
 
-        /** The rules, which have been checked before they were stored. */
+        /** Parses the rules, which were validated before they were stored. */
         public Lifecycle read() {
             try {
                 return LifecycleReader.withAnyClass(document, () -> "");
@@ -142,7 +142,7 @@ public interface Containers {
             return !Lifecycle.STORAGE_CLASSES.containsAll(read().storageClasses());
         }
 
-        /** What the rules will delete, and when. */
+        /** Returns the deadlines at which the lifecycle rules delete data. */
         public Deadlines deadlines() {
             return new Deadlines(read());
         }
@@ -150,7 +150,7 @@ public interface Containers {
 
     /** Whether a container keeps what is overwritten or deleted. */
     enum Versioning {
-        /** It never did: a key has one version at most. */
+        /** Versioning was never enabled, so a key has at most one version. */
         OFF,
         /** Each write makes a version that stays until it is removed by its id; a delete makes a marker. */
         ENABLED,

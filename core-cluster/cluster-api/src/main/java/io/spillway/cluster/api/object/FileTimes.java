@@ -20,7 +20,7 @@ public final class FileTimes {
     private static final Pattern NANOS_OR_MILLIS = Pattern.compile("(-?\\d{1,19})(ns|ms)?");
     private static final Pattern ATTRIBUTE = Pattern.compile("(?:^|/)mtime:([^/]*)");
     private static final int NANO_DIGITS = 9;
-    /** A later time is a number in another unit. */
+    /** A later time is rejected, because the number must have been in another unit. */
     private static final Instant LATEST = Instant.parse("2262-01-01T00:00:00Z");
 
     private FileTimes() {}

@@ -21,7 +21,7 @@ public record Initiator(AccountName account, String id) {
                 caller.identity() instanceof Identity.Iam user ? user.arns().getLast() : caller.account().value());
     }
 
-    /** Empty if the upload does not record it. */
+    /** Returns the upload's initiator; empty if none is recorded. */
     public static Optional<Initiator> of(ObjectAttributes upload) {
         return upload.system(NAME).map(text -> text.split(" ", 2))
                 .map(words -> new Initiator(new AccountName(words[0]), words[1]));

@@ -7,18 +7,18 @@ import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Authoriser.Resource;
 
 /**
- * What an access key may do with what its account owns.
+ * An access key's permissions on its account's resources.
  *
- * @param container the only one that the key may touch; empty for all
- * @param prefix of the only keys that it may touch there; empty for all
+ * @param container the only container that the key may access; empty for all
+ * @param prefix restricts the key to objects with this prefix; empty for all
  */
 public record KeyRights(Access access, Optional<ContainerName> container, String prefix) {
-    /** Everything that the account may. */
+    /** All permissions of the account. */
     public static final KeyRights ALL = new KeyRights(Access.BYPASS_GOVERNANCE, Optional.empty(), "");
 
-    /** What a key may do to objects; each may do what those behind it may. */
+    /** The levels of access to objects. Each level includes those declared after it. */
     public enum Access {
-        /** Also shorten and end governance retention, and remove what is under it. */
+        /** The key may read and write, shorten or end governance retention, and delete versions under it. */
         BYPASS_GOVERNANCE, READ_WRITE, READ_ONLY;
 
         private boolean allows(Action action) {
@@ -48,10 +48,10 @@ public record KeyRights(Access access, Optional<ContainerName> container, String
     /** Whether the key may do this; its account must own the resource besides. */
     public boolean allow(Action action, Resource resource) {
         return access.allows(action) && switch (resource) {
-            // The list of containers names only those that the key may touch.
+            // A container listing includes only the containers that the key may access.
             case Resource.AccountResource _ -> action == Action.LIST_CONTAINERS;
             case Resource.ContainerResource(_, ContainerName name) ->
-                // One who makes a bucket again gets it without its quota.
+                // A key that is limited to one bucket must not recreate it, because that would remove the quota.
                 container.isEmpty() || (isIn(name) && action == Action.STAT_CONTAINER);
             case Resource.PrefixResource(_, ContainerName name, String asked) ->
                 isIn(name) && asked.startsWith(prefix);

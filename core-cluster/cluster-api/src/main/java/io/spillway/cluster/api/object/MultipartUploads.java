@@ -35,7 +35,7 @@ public interface MultipartUploads {
      */
     UploadId createUpload(RequestContext context, PutRequest request, Checksum.Kind kind) throws ObjectStoreException;
 
-    /** Stores a part, instead of an earlier one of this number. */
+    /** Stores a part, replacing any earlier part with this number. */
     PartStat putPart(RequestContext context, UploadRef upload, int number, ObjectSource source)
             throws ObjectStoreException, IOException;
 
@@ -56,7 +56,7 @@ public interface MultipartUploads {
     /** When a lifecycle rule of the container aborts the upload if nobody completes it; empty if none does. */
     Optional<Deadline> deadline(RequestContext context, UploadRef upload) throws ObjectStoreException;
 
-    /** How an open upload is encrypted. */
+    /** Returns the encryption of an open upload. */
     Optional<Encryption> encryption(RequestContext context, UploadRef upload) throws ObjectStoreException;
 
     /** Open uploads by key, then by id, which begins with the time of creation. */
@@ -64,16 +64,16 @@ public interface MultipartUploads {
             throws ObjectStoreException;
 
     /**
-     * Makes the named parts, in this order, the object's current version; parts that are not named go. Completing an
-     * upload again after it succeeded answers as the first time while the version that it made is still current.
+     * Assembles the listed parts, in order, into the object's current version, and discards the other parts. A repeated
+     * call returns the same result while that version is still current.
      *
-     * @throws ObjectStoreException.WrongClaim if the upload is not what the client says of it
-     * @throws ObjectStoreException.ChecksumMismatch if the object would have another checksum than the client says
+     * @throws ObjectStoreException.WrongClaim if the upload differs from what the client declared
+     * @throws ObjectStoreException.ChecksumMismatch if the object's checksum would differ from the client's
      */
     ObjectStat completeUpload(RequestContext context, UploadRef upload, Completion completion)
             throws ObjectStoreException;
 
-    /** Ends an upload; its parts go. */
+    /** Aborts an upload and deletes its parts. */
     void abortUpload(RequestContext context, UploadRef upload) throws ObjectStoreException;
 
     record UploadRef(ContainerName container, ObjectKey key, UploadId id) {}
@@ -99,7 +99,7 @@ public interface MultipartUploads {
             parts = List.copyOf(parts);
         }
 
-        /** Of these parts, whatever they make, over whatever is there. */
+        /** Returns an unconditional completion with no expected size or checksum. */
         public static Completion of(CompletedPart... parts) {
             return new Completion(List.of(parts), ObjectClaim.NONE, WriteCondition.ALWAYS);
         }
@@ -200,7 +200,7 @@ public interface MultipartUploads {
 
         public record Upload(ObjectKey key, UploadId id, Instant begun, Optional<ChecksumAlgorithm> checksum,
                 Checksum.Kind kind, Optional<Parties> answered) {
-            /** A node of an earlier release answers without them. */
+            /** Returns the initiator and the ACL. Both are empty if a node of an earlier release made the listing. */
             public Parties parties() {
                 return answered.orElseGet(() -> Parties.of(ObjectAttributes.NONE));
             }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * error is {@link ObjectStoreException.Unavailable}. Not for use by two threads at once.
  */
 public interface ObjectContent extends AutoCloseable {
-    /** Bytes that a buffer should have room for so that they are read and checked without a copy. */
+    /** The buffer size in bytes that lets data be read and verified without an extra copy. */
     int PREFERRED_BUFFER = 256 * 1024;
 
     ObjectStat stat();
@@ -30,18 +30,17 @@ public interface ObjectContent extends AutoCloseable {
     void select(ByteRange range);
 
     /**
-     * Reads at least one byte of the range into the buffer, or answers -1 at its end. Every byte has been checked
+     * Reads at least one byte of the range into the buffer, or returns -1 at its end. Every byte has been verified
      * against a stored checksum. Blocks; call it on a virtual thread.
      */
     int read(ByteBuffer target) throws IOException, ObjectStoreException;
 
     /**
-     * The next bytes of the range, at most {@value #PREFERRED_BUFFER}, as a stretch of a file, for a caller that sends
-     * them on without looking at them, and closes it then; reading goes on behind them. Empty at the end of the range,
-     * and where no checked bytes are at hand in a file: what comes next is then to be {@link #read}, which tells the
-     * reason if there are none. Blocks; call it on a virtual thread.
+     * Consumes the next bytes of the range, at most {@value #PREFERRED_BUFFER}, as a file region for zero-copy
+     * transfer. The caller closes it. Returns empty at the end of the range, or if no verified bytes are available in a
+     * file; the caller then uses {@link #read}, which reports any error. Blocks; call it on a virtual thread.
      *
-     * @throws ObjectStoreException if the directory cannot be asked for the place of the bytes
+     * @throws ObjectStoreException if the data's location cannot be read from the directory
      */
     default Optional<FileStretch> stretch() throws ObjectStoreException {
         return Optional.empty();
@@ -51,18 +50,17 @@ public interface ObjectContent extends AutoCloseable {
     void close();
 
     /**
-     * Bytes of an object as they lie in a file, checked against a stored checksum and ready to be handed to the system
-     * unread. They stay good until the stretch is closed, whatever becomes of the {@link ObjectContent} that it came from.
-     * Used by one thread at a time, which need not be the one that asked for it.
+     * A region of a file with checksum-verified object data, for zero-copy transfer. It stays valid until it is closed,
+     * independently of its {@link ObjectContent}. Any thread may use it, but only one at a time.
      */
     public interface FileStretch extends AutoCloseable {
-        /** Shared with other stretches: for reads at a position only, and never for the holder to close. */
+        /** Returns a channel that other regions share. Use only positional reads, and never close it. */
         FileChannel file();
 
         /** Where the bytes begin in the file. */
         long offset();
 
-        /** How many they are, at least one. */
+        /** Returns the length in bytes, which is at least 1. */
         int length();
 
         @Override

@@ -5,10 +5,10 @@ import java.time.Period;
 import java.util.Optional;
 
 /**
- * What keeps a version from being removed: a retention until a date, a legal hold without one, or both. It belongs to one
- * version, in a container that locks objects and therefore keeps all versions. A policy's {@code hold} is something else.
+ * The Object Lock of one version: a retention until a date, a legal hold, or both. Its container has Object Lock, and
+ * thus versioning, enabled. It is unrelated to a policy's {@code hold}.
  *
- * @param hold empty if nobody ever said anything about it
+ * @param hold empty if a legal hold was never set
  */
 public record ObjectLock(Optional<Retention> retention, Optional<LegalHold> hold) {
     public static final ObjectLock NONE = new ObjectLock(Optional.empty(), Optional.empty());
@@ -29,9 +29,9 @@ public record ObjectLock(Optional<Retention> retention, Optional<LegalHold> hold
     }
 
     public enum Mode {
-        /** May be shortened or ended by who has the right to, and says so. */
+        /** A caller with the bypass permission may shorten or remove the retention, by explicit request. */
         GOVERNANCE,
-        /** Nobody can shorten or end it. */
+        /** Nobody can shorten or remove the retention. */
         COMPLIANCE
     }
 
@@ -39,23 +39,26 @@ public record ObjectLock(Optional<Retention> retention, Optional<LegalHold> hold
         ON, OFF
     }
 
-    /** What a request asks to pass over. It needs {@link Authoriser.Action#BYPASS_GOVERNANCE}, or nothing is passed over. */
+    /**
+     * Whether a request asks to bypass governance retention. It has no effect without
+     * {@link Authoriser.Action#BYPASS_GOVERNANCE}.
+     */
     public enum Bypass {
         NONE, GOVERNANCE
     }
 
-    /** A change to the lock of a version that is there. */
+    /** A change to the lock of an existing version. */
     public sealed interface Change {
-        /** @param retention instead of the one that the version has; empty to end it */
+        /** @param retention the new retention; empty to remove it */
         record Retain(Optional<Retention> retention) implements Change {}
 
         record Hold(LegalHold hold) implements Change {}
     }
 
     /**
-     * How a container locks its objects. There is no way back from having any.
+     * A container's Object Lock configuration. Object Lock cannot be disabled again.
      *
-     * @param retention of new versions for which nobody asks for another
+     * @param retention the default for new versions
      */
     public record Settings(Optional<DefaultRetention> retention) {
         public static final Settings PLAIN = new Settings(Optional.empty());

@@ -9,7 +9,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 
-/** Reads. A write that was answered is seen by every read that begins after its answer. */
+/** Reads and lists objects. A read sees every write that was acknowledged before the read began. */
 public interface ObjectReader {
     /**
      * Opens an object. No byte has been read when this returns; the caller closes the content.
@@ -24,15 +24,15 @@ public interface ObjectReader {
 
     Listing list(RequestContext context, ContainerName container, ListRequest request) throws ObjectStoreException;
 
-    /** All versions and delete markers, by key, and of each key the latest first. */
+    /** Lists versions and delete markers in key order, newest first within each key. */
     VersionListing listVersions(RequestContext context, ContainerName container, VersionListRequest request)
             throws ObjectStoreException;
 
     /**
-     * What stands for an object since it was deleted in a container with versions.
+     * The marker that a delete leaves in a versioned container.
      *
-     * @param id by which clients know it: its own, or {@link VersionId#NULL}
-     * @param by who deleted the object: the id of an access key, or a part of the appliance, such as {@code policy cold}
+     * @param id the ID that clients see: its own, or {@link VersionId#NULL}
+     * @param by who deleted the object: an access key ID, or a component such as {@code policy cold}
      */
     record DeleteMarker(ObjectKey key, VersionId id, Instant modified, String by) {}
 
@@ -72,7 +72,7 @@ public interface ObjectReader {
             prefixes = List.copyOf(prefixes);
         }
 
-        /** A version or a marker; the latest of a key is what a reader gets who names none. */
+        /** A version or a delete marker. A read without a version ID gets the key's latest entry. */
         public sealed interface Entry {
             ObjectKey key();
 
@@ -120,14 +120,14 @@ public interface ObjectReader {
     }
 
     /**
-     * One page of a listing of current objects.
+     * A request for one page of current objects.
      *
-     * @param prefix of the keys; empty for all
-     * @param delimiter keys are folded at its first occurrence past the prefix; empty for no folding
-     * @param after only keys behind this one, by byte order, are listed, or folded into a prefix that is; it need not
-     *        exist. If it is a prefix that this listing would fold (longer than {@code prefix}, and ending at the first
-     *        delimiter past it), everything that it folds is passed over. Empty for the first page
-     * @param limit entries and folded prefixes together, 0 to {@value #MAX_LIMIT}; a page of 0 is the last one
+     * @param prefix the key prefix; empty for all
+     * @param delimiter groups keys into common prefixes at its first occurrence after the prefix; empty for no grouping
+     * @param after only keys and common prefixes after this one in byte order are listed; it need not exist. If it is
+     *     itself a common prefix of this listing, all keys under it are skipped. Empty for the first page
+     * @param limit the maximum number of entries plus common prefixes, 0 to {@value #MAX_LIMIT}; a page of 0 is the
+     *     last one
      */
     record ListRequest(String prefix, String delimiter, String after, int limit) {
         public static final int MAX_LIMIT = 1000;

@@ -13,7 +13,7 @@ import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
  * is called on a virtual thread.
  */
 public interface ObjectSource {
-    /** The number of bytes, where it is known before they come. */
+    /** Returns the length in bytes, if it is known in advance. */
     OptionalLong length();
 
     /**
@@ -23,18 +23,19 @@ public interface ObjectSource {
     int read(ByteBuffer target) throws IOException;
 
     /**
-     * The checksums that the client gave, as raw bytes, asked for after {@link #read} has answered -1 because some
-     * come in a trailer. The store compares each and refuses the write by
-     * {@link ObjectStoreException.ChecksumMismatch}.
+     * Returns the client's checksums as raw bytes. Called after {@link #read} has returned -1, because some arrive in a
+     * trailer. A mismatch fails the write with {@link ObjectStoreException.ChecksumMismatch}.
      */
     Map<ChecksumAlgorithm, byte[]> expected();
 
-    /** Whether the client sends any checksum of the bytes, known before they come: what is locked needs one, as in S3. */
+    /**
+     * Whether the client sends a checksum, which is known before the body arrives. As in S3, a locked object needs one.
+     */
     default boolean isChecked() {
         return true;
     }
 
-    /** Whether the bytes are the file of a browser's form, which events tell apart. */
+    /** Whether the body comes from a browser's POST form, which has its own event type. */
     default boolean isForm() {
         return false;
     }

@@ -44,7 +44,7 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
         }
     }
 
-    /** One that no rule expires. */
+    /** Creates the stat of a version that no lifecycle rule expires. */
     public ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size, String etag, Instant modified,
             ObjectAttributes attributes, Tags tags, List<Checksum> checksums, StoragePolicyName storagePolicy,
             String storageClass, List<Long> partSizes, ObjectLock lock) {
@@ -52,7 +52,7 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
                 lock, Optional.empty());
     }
 
-    /** The same as a current object that lifecycle rules expire so. */
+    /** Returns this stat with the expiry that the lifecycle rules give it as a current version. */
     public ObjectStat under(Deadlines deadlines) {
         return new ObjectStat(ref, publicId, size, etag, modified, attributes, tags, checksums, storagePolicy,
                 storageClass, partSizes, lock, deadlines.expiration(ref.key().value(), size, tags.pairs(), modified));
@@ -63,7 +63,10 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
         return isArchive(storageClass);
     }
 
-    /** Whether restores of the bytes may be known: of two targets, whose names are the class, one may be an archive. */
+    /**
+     * Whether the version may have a restore status. The class of a pair of targets is their names, and either may be
+     * an archive.
+     */
     public boolean mayBeRestored() {
         return mayArchive(storageClass) || storageClass.indexOf('+') > 0;
     }
@@ -83,11 +86,11 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
     }
 
     /**
-     * What a client says of an object and gets back unchanged.
+     * The headers and user metadata that a client sets on an object.
      *
-     * @param headers {@code content-type}, {@code cache-control}, {@code content-disposition}, {@code content-encoding},
-     *        {@code content-language}, {@code expires}; names in lower case
-     * @param metadata the client's own pairs; names in lower case, without a protocol's prefix
+     * @param headers {@code content-type}, {@code cache-control}, {@code content-disposition},
+     *     {@code content-encoding}, {@code content-language}, {@code expires}; names in lower case
+     * @param metadata the user metadata; names in lower case, without a protocol's prefix
      */
     public record ObjectAttributes(Map<String, String> headers, Map<String, String> metadata) {
         public static final ObjectAttributes NONE = new ObjectAttributes(Map.of(), Map.of());

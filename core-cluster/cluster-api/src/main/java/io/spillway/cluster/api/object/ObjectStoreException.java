@@ -14,8 +14,8 @@ import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectReader.DeleteMarker;
 
 /**
- * Everything that a call to the store can answer instead of a result. Each names what failed and what can be done; a
- * front end maps each to its own protocol. Anything unchecked is a bug.
+ * An expected failure of a store call. The message gives the cause and the remedy, and each front end maps the
+ * subclasses to its protocol. An unchecked exception is a bug.
  */
 public abstract sealed class ObjectStoreException extends Exception {
     private Optional<String> target = Optional.empty();
@@ -72,7 +72,7 @@ public abstract sealed class ObjectStoreException extends Exception {
         }
     }
 
-    /** A container goes only when it has no versions. */
+    /** A container can be deleted only when it has no versions. */
     public static final class ContainerNotEmpty extends ObjectStoreException {
         public ContainerNotEmpty(ContainerName container) {
             super("bucket " + container + " still holds objects, versions or delete markers; delete them first");
@@ -87,10 +87,10 @@ public abstract sealed class ObjectStoreException extends Exception {
             this(container, key, Optional.empty());
         }
 
-        /** @param marker that stands for the object since it was deleted */
+        /** @param marker the object's current delete marker */
         public NoSuchKey(ContainerName container, ObjectKey key, Optional<DeleteMarker> marker) {
             this(container, key, marker,
-                    marker.isPresent() ? "; it was deleted, and its versions are there still" : "");
+                    marker.isPresent() ? "; it was deleted, but its earlier versions remain" : "");
         }
 
         private NoSuchKey(ContainerName container, ObjectKey key, Optional<DeleteMarker> marker, String more) {
@@ -99,7 +99,7 @@ public abstract sealed class ObjectStoreException extends Exception {
             this.marker = marker;
         }
 
-        /** The same, for somebody who asks what became of the object. */
+        /** Returns an error that also explains that an unversioned bucket keeps no record of deleted objects. */
         public static NoSuchKey withoutVersions(ContainerName container, ObjectKey key) {
             return new NoSuchKey(container, key, Optional.empty(), "; if there was one, nothing is kept about it, since"
                     + " the bucket keeps no versions");
@@ -175,7 +175,7 @@ public abstract sealed class ObjectStoreException extends Exception {
         }
     }
 
-    /** What another site is the original of can be read here, and not written. */
+    /** The write was refused because another site or appliance owns the data. */
     public static final class ReadOnly extends ObjectStoreException {
         private ReadOnly(String message) {
             super(message);
@@ -195,8 +195,7 @@ public abstract sealed class ObjectStoreException extends Exception {
         /** The other site deletes objects because they are in this container. */
         public static ReadOnly keeps(ContainerName container) {
             return new ReadOnly(
-                    "bucket " + container + " can be read only: the other site may have deleted objects because"
-                            + " this copy keeps them; write to a bucket of another name");
+                    "bucket " + container + " is read-only: the other site may have deleted objects because this replica keeps them; write to another bucket");
         }
     }
 
@@ -223,14 +222,14 @@ public abstract sealed class ObjectStoreException extends Exception {
         }
     }
 
-    /** The account has as many containers as it may have. */
+    /** The account has reached its bucket limit. */
     public static final class TooManyContainers extends ObjectStoreException {
         public TooManyContainers(long most) {
             super("this account may have " + most + " buckets and has them; delete one, or ask the operator for more");
         }
     }
 
-    /** A container or its account has as much as it may have; reads and deletes go on. */
+    /** A container or its account has reached its quota. Reads and deletes still work. */
     public static final class QuotaExceeded extends ObjectStoreException {
         public QuotaExceeded(String message) {
             super(message);
@@ -244,12 +243,12 @@ public abstract sealed class ObjectStoreException extends Exception {
         }
     }
 
-    /** A checksum that the client gave is not that of the bytes that came; nothing was kept. */
+    /** The client's checksum does not match the data received. Nothing was stored. */
     public static final class ChecksumMismatch extends ObjectStoreException {
         private final ChecksumAlgorithm algorithm;
 
         public ChecksumMismatch(ChecksumAlgorithm algorithm) {
-            super("the " + algorithm + " that was sent is not that of the bytes received");
+            super("the " + algorithm + " that was sent does not match the data received");
             this.algorithm = algorithm;
         }
 
@@ -295,7 +294,7 @@ public abstract sealed class ObjectStoreException extends Exception {
         }
     }
 
-    /** What a client says of an upload at its completion is not so; the upload stays as it is. */
+    /** The upload differs from what the client declared at completion. The upload stays open. */
     public static final class WrongClaim extends ObjectStoreException {
         public WrongClaim(String message) {
             super(message);
@@ -339,18 +338,18 @@ public abstract sealed class ObjectStoreException extends Exception {
     public static final class RetentionTooLong extends ObjectStoreException {
         public RetentionTooLong(Duration longest) {
             super("The retention is too long: this appliance locks objects for " + longest.toDays()
-                    + " days at most (store.longest-retention)");
+                    + " days at most (store.max-retention)");
         }
     }
 
-    /** Only a container that keeps all versions locks objects, and it goes on to keep them. */
+    /** The container's versioning state does not allow this. Object Lock needs versioning to be, and stay, enabled. */
     public static final class WrongVersioning extends ObjectStoreException {
         public WrongVersioning(String message) {
             super(message);
         }
     }
 
-    /** The appliance still writes the format of an earlier release, which has no place for this. */
+    /** The feature needs a higher format level than the appliance has enabled. */
     public static final class UpgradeUnfinished extends ObjectStoreException {
         public UpgradeUnfinished(String feature, int level) {
             super(feature + " needs format level " + level
@@ -358,7 +357,7 @@ public abstract sealed class ObjectStoreException extends Exception {
         }
     }
 
-    /** What is locked has to come with a checksum of its bytes. */
+    /** An upload with Object Lock lacks the required checksum. */
     public static final class ChecksumMissing extends ObjectStoreException {
         public ChecksumMissing() {
             super("Content-MD5 OR x-amz-checksum- HTTP header is required for Put Object requests with Object Lock"
@@ -366,7 +365,7 @@ public abstract sealed class ObjectStoreException extends Exception {
         }
     }
 
-    /** There is no room for the write, and nothing partial is left; reads and deletes go on. */
+    /** There is not enough free space, and nothing was stored. Reads and deletes still work. */
     public static final class InsufficientStorage extends ObjectStoreException {
         public InsufficientStorage(String message) {
             super(message);
@@ -392,7 +391,10 @@ public abstract sealed class ObjectStoreException extends Exception {
         }
     }
 
-    /** The key of the remote bytes was destroyed on purpose. That is no damage to repair, and no client is to ask again. */
+    /**
+     * The encryption key of the remote data was deliberately destroyed. Nothing needs repair, and clients should not
+     * retry.
+     */
     public static final class Shredded extends Unavailable {
         public Shredded(Unavailable why) {
             super(String.valueOf(why.getMessage()), why.retryAfter(), why);
@@ -433,7 +435,7 @@ public abstract sealed class ObjectStoreException extends Exception {
         public static final String LOST_BUCKET = "the bucket's metadata is lost on every node; salvage and then discard it,"
                 + " see \"spillway bucket salvage --help\"";
 
-        /** By the message, which is all that travels between nodes. */
+        /** Recognises a lost bucket by the message, because only the message is sent between nodes. */
         public boolean isLostBucket() {
             return String.valueOf(getMessage()).contains(LOST_BUCKET);
         }

@@ -18,7 +18,7 @@ import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
  * {@link ObjectStoreException.OutcomeUnknown}, nothing has changed.
  */
 public interface ObjectWriter {
-    /** Most bytes of one PUT, as in S3: 5 GiB. A larger object is a multipart upload. */
+    /** The maximum size of one PUT is 5 GiB, as in S3. A larger object needs a multipart upload. */
     long MAX_PUT_BYTES = 5L << 30;
 
     /** Stores a new current version. Holds a bounded part of the body in memory, whatever its length. */
@@ -28,8 +28,8 @@ public interface ObjectWriter {
     ObjectStat copy(RequestContext context, CopyRequest request) throws ObjectStoreException;
 
     /**
-     * Gives the object, or the exact version, these tags instead of those that it had. All else about it stays, its time
-     * too, wherever its bytes are and whatever moves them just now.
+     * Replaces the tags of the object or exact version. Nothing else changes, not even its modification time. It works
+     * wherever the data is stored, and during a move.
      */
     void tag(RequestContext context, ObjectRef ref, Tags tags) throws ObjectStoreException;
 
@@ -53,16 +53,16 @@ public interface ObjectWriter {
             throws ObjectStoreException;
 
     /**
-     * Removes the exact version for good, or the object; where the container has versions, a marker then takes the object's
-     * place. When the latest version or marker of a key is removed, the one before it counts again. Removing what is absent
-     * succeeds, unless the condition needs it.
+     * Permanently deletes an exact version, or deletes the object, which in a versioned container adds a delete marker.
+     * Removing a key's latest version or marker makes the previous one current. Deleting something absent succeeds,
+     * unless the condition requires it to exist.
      *
      * @throws ObjectStoreException.Locked if the exact version is locked
      */
     Deletion delete(RequestContext context, ObjectRef ref, WriteCondition condition, Bypass bypass)
             throws ObjectStoreException;
 
-    /** Removes nothing that is locked in any way. */
+    /** Deletes without bypassing governance retention. */
     default Deletion delete(RequestContext context, ObjectRef ref, WriteCondition condition)
             throws ObjectStoreException {
         return delete(context, ref, condition, Bypass.NONE);
@@ -94,7 +94,7 @@ public interface ObjectWriter {
             checksums = Set.copyOf(checksums);
         }
 
-        /** A copy that is locked as its container says. */
+        /** Requests a copy with the container's default retention. */
         public CopyRequest(ObjectRef source, ContainerName container, ObjectKey key,
                 Optional<ObjectAttributes> replacement, Optional<Tags> tags, Set<ChecksumAlgorithm> checksums,
                 Optional<StoragePolicyName> storagePolicy, WriteCondition condition) {
@@ -128,7 +128,7 @@ public interface ObjectWriter {
             checksums = Set.copyOf(checksums);
         }
 
-        /** An object that is locked as its container says. */
+        /** Requests a write with the container's default retention. */
         public PutRequest(ContainerName container, ObjectKey key, ObjectAttributes attributes, Tags tags,
                 Set<ChecksumAlgorithm> checksums, Optional<StoragePolicyName> storagePolicy,
                 WriteCondition condition) {

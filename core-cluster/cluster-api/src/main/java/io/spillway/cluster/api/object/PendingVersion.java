@@ -26,7 +26,7 @@ public final class PendingVersion {
         id = Optional.of(version);
     }
 
-    /** Empty until the store has chosen it, and in a bucket without versioning. */
+    /** Returns the version ID; empty until the store has chosen it, and in an unversioned bucket. */
     public Optional<VersionId> id() {
         return id;
     }

@@ -12,11 +12,11 @@ import io.spillway.cluster.api.access.Lineage;
 import io.spillway.cluster.api.name.AccountName;
 
 /**
- * What travels with every call through the store's door.
+ * The context of every call to the object store.
  *
- * @param requestId names the request in logs and error answers
- * @param client the address that the request came from; empty for the appliance's own
- * @param deadline past it the caller no longer waits; a write that passes it has an unknown outcome
+ * @param requestId identifies the request in logs and error responses
+ * @param client the client's address; empty for internal requests
+ * @param deadline when the caller stops waiting; a write that exceeds it has an unknown outcome
  */
 public record RequestContext(Principal principal, String requestId, Optional<String> client, Instant deadline,
         AccessRequest access, Encryption.Request encryption) {
@@ -25,7 +25,7 @@ public record RequestContext(Principal principal, String requestId, Optional<Str
         this(principal, requestId, client, deadline, access, Encryption.Request.NONE);
     }
 
-    /** For work of the operator or of the appliance itself. */
+    /** Creates a context for work done by the operator or by the appliance itself. */
     public RequestContext(Principal principal, String requestId, Optional<String> client, Instant deadline) {
         this(principal, requestId, client, deadline, AccessRequest.OPERATOR);
     }
@@ -48,7 +48,7 @@ public record RequestContext(Principal principal, String requestId, Optional<Str
         return with(new Encryption.Request(Optional.empty(), encryption.sourceKey(), Optional.empty()));
     }
 
-    /** Who asks, after verification. */
+    /** The authenticated caller. */
     public sealed interface Principal {
         /** A client whose signature by a key of this account was verified. */
         record AccountPrincipal(AccountName account, String accessKeyId, KeyRights rights,

@@ -16,10 +16,10 @@ import java.util.regex.Pattern;
  */
 public record SourceHistory(Instant lastModified, Optional<String> etag, List<Long> partSizes,
         Optional<Instant> lastRead) {
-    /** As in S3. */
+    /** The maximum object size, as in S3. */
     public static final long MAX_BYTES = 5L << 40;
     private static final int MAX_PARTS = 10_000;
-    /** What fits between the quotes of an HTTP entity tag. */
+    /** Matches the text allowed between the quotes of an HTTP entity tag. */
     private static final Pattern ETAG = Pattern.compile("[!#-~]{1,128}");
 
     public SourceHistory {
@@ -41,7 +41,7 @@ public record SourceHistory(Instant lastModified, Optional<String> etag, List<Lo
         return new SourceHistory(lastModified, etag, partSizes, time);
     }
 
-    /** Of a file. */
+    /** Returns the history of a file, which has only a modification time. */
     public static SourceHistory of(Instant lastModified) {
         return new SourceHistory(lastModified, Optional.empty(), List.of());
     }

@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Words by which people sort objects and containers: a value for each key, in the order of the keys. Those of an object
- * belong to one version of it. The front end bounds how many there are and how long, and what they may hold.
+ * The tags of a container or of one object version, sorted by key. The front end limits their number, length and
+ * characters.
  */
 public record Tags(Map<String, String> pairs) {
     public static final Tags NONE = new Tags(Map.of());

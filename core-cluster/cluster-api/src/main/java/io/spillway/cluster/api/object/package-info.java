@@ -1,7 +1,8 @@
 /**
- * The door of the object store: containers, objects, listings and multipart uploads, with one authorisation at
- * that door. Front ends (S3, later Swift and a file system) are written against this package alone; how objects
- * are cut, placed and recorded must not show here.
+ * The API of the object store. {@code ObjectStore} is the port through which front ends such as S3 and Swift reach
+ * containers, objects, listings and multipart uploads. {@code RequestContext} identifies the caller, whom every call
+ * authorises, and {@code ObjectStoreException} lists the expected failures. This package must not expose how objects
+ * are chunked, placed or recorded.
  */
 @NullMarked
 package io.spillway.cluster.api.object;

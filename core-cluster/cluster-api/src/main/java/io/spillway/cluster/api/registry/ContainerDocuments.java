@@ -13,7 +13,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
  * permission.
  */
 public interface ContainerDocuments {
-    /** In UTF-8. S3's largest, a CORS configuration, has 64 KiB. */
+    /** The limit is in UTF-8 bytes. S3's largest document, a CORS configuration, has 64 KiB. */
     int MAX_DOCUMENT_BYTES = 64 << 10;
     /** All documents of a container travel to the second site in one log entry. */
     int MAX_TOTAL_BYTES = 128 << 10;

@@ -8,23 +8,23 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import io.spillway.cluster.api.object.ObjectStoreException;
 
 /**
- * Small texts by name, in which work keeps how far it is. All nodes of an appliance have them, so that another one can go on with
- * the work. Each fits one log entry, and none is written many times a second. The directory accepts only the names that
- * {@link io.spillway.cluster.api.state.StateKind} declares, and from the nodes that it names.
+ * Small named rows in which background work records its progress. They are replicated to all nodes, so that another
+ * node can resume the work. Each row fits one log entry, and none is written many times a second. The directory accepts
+ * only the names and writers that {@link io.spillway.cluster.api.state.StateKind} declares.
  */
 public interface KeptTexts {
     Optional<String> find(String name);
 
-    /** Those whose names begin so. */
+    /** Returns the rows whose names have this prefix. */
     Map<String, String> all(String prefix);
 
-    /** Keeps a text in place of the former one. When this returns, no loss of one node takes it along. */
+    /** Creates or replaces a row. Once this returns, the row survives the loss of any one node. */
     void keep(String name, String text) throws ObjectStoreException;
 
-    /** Forgets a text, if there is one. */
+    /** Deletes a row, if it exists. */
     void forget(String name) throws ObjectStoreException;
 
-    /** Keeps a text, or forgets it if there is none. */
+    /** Saves the row, or deletes it if {@code text} is empty. */
     default void put(String name, Optional<String> text) throws ObjectStoreException {
         if (text.isPresent()) {
             keep(name, text.get());
@@ -33,7 +33,7 @@ public interface KeptTexts {
         }
     }
 
-    /** For as long as the process lives. */
+    /** A state store that lasts only as long as the process. */
     final class InMemoryTexts implements KeptTexts {
         private final ConcurrentSkipListMap<String, String> texts = new ConcurrentSkipListMap<>();
 

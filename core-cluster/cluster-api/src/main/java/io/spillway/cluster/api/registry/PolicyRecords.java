@@ -7,31 +7,34 @@ import java.util.Optional;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 
-/** Versions of policies, of which none is ever changed; which of them are in force; and their runs. */
+/** Stores the immutable versions of policies, which versions are active, and their runs. */
 public interface PolicyRecords {
-    /** Runs of a policy that are kept; older ones are forgotten. */
+    /** The number of recent runs that are retained for each policy. */
     int RUNS_KEPT = 100;
 
-    /** The version in force; empty if no policy of this name is. Answers from memory, since every commit of a move asks. */
+    /** Returns the policy's active version, if any. It reads only memory, because every commit of a move calls it. */
     Optional<PolicyRecord> newest(String policy);
 
     /** The policies in force, by name. */
     List<PolicyRecord> list();
 
-    /** A version that was in force once. */
+    /** Returns a current or former version of the policy. */
     Optional<PolicyRecord> find(String policy, long number);
 
-    /** Puts a text in force as the policy's next version; the text of its newest version again is that version. */
+    /**
+     * Activates the text as the policy's next version. Registering the newest version's text again returns that
+     * version.
+     */
     PolicyRecord register(String policy, String text);
 
     /** Ends a policy. Its versions and runs stay on record. */
     void remove(String policy);
 
     /**
-     * When a policy in force runs by the clock.
+     * The schedule state of an active policy.
      *
-     * @param paused since when it does not
-     * @param counted from when on its schedule counts: the next run is the first one after this instant
+     * @param paused since when its scheduled runs are paused
+     * @param counted the next run is the first scheduled one after this instant
      */
     record Timing(Optional<Instant> paused, Instant counted) {
         /** The timing of an imported policy: paused, with a schedule that has never started. */
@@ -45,42 +48,43 @@ public interface PolicyRecords {
         }
     }
 
-    /** Empty if the policy is not in force. */
+    /** Returns the policy's schedule state; empty if the policy is not active. */
     Optional<Timing> timing(String policy);
 
     void time(String policy, Timing timing);
 
-    /** Newest first, at most {@link #RUNS_KEPT}. */
+    /** Returns at most {@link #RUNS_KEPT} runs of the policy, newest first. */
     List<PolicyRunRecord> runs(String policy);
 
     /** Runs of all policies that are not over, oldest first. */
     List<PolicyRunRecord> openRuns();
 
-    /** Keeps a run as it is now. The first record of a run by the clock also counts the schedule
-     * from the run's instant on, so that all that was missed before is made up for by it. */
+    /**
+     * Saves a run's current state. The first record of a scheduled run also advances the schedule to the run's instant,
+     * so one run makes up for all missed ones.
+     */
     void record(PolicyRunRecord run);
 
-    /** Whose S3 lifecycles rest, widest first. */
+    /** Returns the pauses of S3 lifecycle rules, widest scope first. */
     List<LifecyclePause> lifecyclePauses();
 
-    /** Lets S3 lifecycles rest. One that is known already stays as it is. */
+    /** Pauses S3 lifecycle rules. An existing pause of the same scope is left unchanged. */
     void pause(LifecyclePause pause);
 
     /** Ends a pause. Others that cover the same buckets stay. */
     void resume(LifecyclePause pause);
 
     /**
-     * S3 lifecycles that an operator lets rest: nothing moves or expires by them, and they abort no upload.
+     * An operator's pause of S3 lifecycle rules, which then move, expire and abort nothing.
      *
-     * @param account whose buckets are meant; empty for all accounts, or for one bucket
-     * @param container the only one that is meant; empty for all. One that is made again under its name is another one
+     * @param account the account whose buckets are paused; empty for all accounts, or for one bucket
+     * @param container the only paused bucket; empty for all. A bucket that is recreated under its name is not covered
      */
     record LifecyclePause(Optional<AccountName> account, Optional<ContainerRef> container, Instant since) {
         public boolean covers(AccountName owner, ContainerRef bucket) {
             return account.map(owner::equals).orElse(true) && container.map(bucket::equals).orElse(true);
         }
 
-        /** Whether it means the same buckets. */
         public boolean isLike(LifecyclePause other) {
             return account.equals(other.account) && container.equals(other.container);
         }

@@ -7,32 +7,30 @@ import java.util.Optional;
 import io.spillway.cluster.api.name.ContainerName;
 
 /**
- * A run of a policy, as it is kept.
+ * The stored state of a policy run.
  *
- * @param number from 1, ascending in its policy
- * @param version of the policy that it judges by; the one in force, which may change while it goes on
- * @param instant that decides; it may lie ahead of the clock
- * @param asked when it became due, or when a person asked for it
- * @param ended when it was over
- * @param passed the last container that it is through with; it goes on behind it after a restart
- * @param report what it has found so far
- * @param problem why it ended early
+ * @param number counts from 1 within the policy
+ * @param version the active policy version, which may change during the run
+ * @param instant the time at which rules are evaluated; it may be in the future
+ * @param asked when the run became due or was requested
+ * @param passed the last completed container, after which the run resumes on restart
+ * @param report the results so far
+ * @param problem why the run ended early
  */
 public record PolicyRunRecord(String policy, long number, Trigger trigger, State state, long version, Instant instant,
         Instant asked, Optional<Instant> ended, Optional<ContainerName> passed, RunReport report,
         Optional<String> problem) {
-    /** Who began it. */
+    /** What started the run. */
     public enum Trigger {
         CLOCK, PERSON,
         /** The pool has crossed a mark of a capacity policy. From format level 25 on. */
         CAPACITY
     }
 
-    /** How far it is. */
     public enum State {
-        /** Other runs come first. */
+        /** The run is queued behind others. */
         WAITING, RUNNING, DONE,
-        /** It ended early. What it had planned until then is done nevertheless. */
+        /** The run ended early. The moves that it had already planned still execute. */
         FAILED;
 
         public boolean isOpen() {
@@ -40,13 +38,13 @@ public record PolicyRunRecord(String policy, long number, Trigger trigger, State
         }
     }
 
-    /** As it goes on. */
+    /** Returns this run with updated progress. */
     public PolicyRunRecord running(long byVersion, Optional<ContainerName> upTo, RunReport soFar) {
         return new PolicyRunRecord(policy, number, trigger, State.RUNNING, byVersion, instant, asked, Optional.empty(),
                 upTo, soFar, Optional.empty());
     }
 
-    /** As it is over. */
+    /** Returns this run as finished, or as failed if a reason is given. */
     public PolicyRunRecord ended(Instant at, RunReport found, Optional<String> why) {
         return new PolicyRunRecord(policy, number, trigger, why.isPresent() ? State.FAILED : State.DONE, version,
                 instant, asked, Optional.of(at), passed, found, why);
@@ -55,12 +53,12 @@ public record PolicyRunRecord(String policy, long number, Trigger trigger, State
     /**
      * What a run found and planned.
      *
-     * @param containers that the policy applies to
-     * @param objects in them, when the run came to each
-     * @param passed of them, those that had not changed nor come of age since the policy's last run, so that nobody looked
-     * @param staying of those that it looked at, the ones over which no rule decides: they stay as they are
-     * @param rules in the order of the policy
-     * @param problems what kept objects from being planned, each once
+     * @param containers the containers that the policy applies to
+     * @param objects the objects in them when each was scanned
+     * @param passed objects skipped because they had neither changed nor reached a rule's age since the last run
+     * @param staying evaluated objects that no rule applies to
+     * @param rules the counts, in the policy's order
+     * @param problems the distinct reasons why objects were not planned
      */
     public record RunReport(long containers, long objects, long passed, long staying, List<RuleCount> rules,
             List<Problem> problems) {
@@ -70,7 +68,7 @@ public record PolicyRunRecord(String policy, long number, Trigger trigger, State
             problems = List.copyOf(problems);
         }
 
-        /** Those of the problems that name a bucket which could not be read. */
+        /** Returns the problems about buckets that were skipped as unreadable. */
         public List<String> passedOver() {
             return problems.stream().filter(problem -> problem.kind() == Problem.Kind.PASSED_OVER).map(Problem::text)
                     .toList();
@@ -79,9 +77,9 @@ public record PolicyRunRecord(String policy, long number, Trigger trigger, State
         /** Why objects that a rule decides over were left as they are. */
         public record Problem(Kind kind, String text) {
             public enum Kind {
-                /** Somebody has to do something. */
+                /** The problem needs an operator's action. */
                 HINDERS,
-                /** A later run goes on by itself. */
+                /** The problem is temporary, and a later run continues automatically. */
                 WAITS,
                 /** A bucket could not be read. */
                 PASSED_OVER

@@ -7,12 +7,12 @@ import java.util.Optional;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.NamespaceName;
 
-/** The targets of the namespace. What was put is durable, and found, once {@link #put} has returned. */
+/** Stores the namespace's targets. A change is durable and visible once {@link #put} returns. */
 public interface TargetRecords {
-    /** The target of this name. Answers from memory, since every remote read asks. */
+    /** Returns the named target. It reads only memory, because every remote read calls it. */
     Optional<TargetRecord> find(String name);
 
-    /** All targets, by name. */
+    /** Returns all targets, sorted by name. */
     List<TargetRecord> list();
 
     /**
@@ -23,7 +23,7 @@ public interface TargetRecords {
      */
     void put(TargetRecord target);
 
-    /** Forgets a target. Whoever asks has made sure that nothing needs it; one that is not there is no error. */
+    /** Removes a target, if it exists. The caller must have checked that nothing uses it. */
     void remove(String name);
 
     /**
@@ -34,7 +34,6 @@ public interface TargetRecords {
         return List.of(name.split("\\+", -1));
     }
 
-    /** The pair of these two. */
     static String pair(String one, String other) {
         return one.compareTo(other) < 0 ? one + "+" + other : other + "+" + one;
     }
@@ -57,11 +56,7 @@ public interface TargetRecords {
             credentials = Map.copyOf(credentials);
         }
 
-        /**
-         * Checks a name before anything is done under it.
-         *
-         * @throws IllegalArgumentException if no target can be called so
-         */
+        /** @throws IllegalArgumentException if this is not a valid target name */
         public static void requireName(String name) {
             if (!name.matches(NamespaceName.PREFIX + "[a-z0-9][a-z0-9-]{0,62}")) {
                 throw new IllegalArgumentException("\"" + name

@@ -1,6 +1,6 @@
 /**
- * What operators give to a namespace and what has to outlive them: targets and policies. Kept in the directory's log
- * like everything else; what a target's settings or a policy's text mean is not known here.
+ * The durable configuration of a namespace, such as targets and policies, stored through the directory's log. This
+ * package does not interpret a target's settings or a policy's text.
  */
 @NullMarked
 package io.spillway.cluster.api.registry;

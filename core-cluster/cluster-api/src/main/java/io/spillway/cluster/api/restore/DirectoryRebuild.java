@@ -12,32 +12,32 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 
 /**
- * Makes the directory of a lost node anew from copies of its files, where there is none. The order is: the namespace's
- * copy, if there is one, and those of containers; {@link #assemble}; {@link #publish}. Until the last the node does not
- * start on it, and a rebuild that was cut short is begun again from nothing. For one thread.
+ * Rebuilds a lost node's directory from metadata backups. Add the namespace's backup, if any, then the containers'
+ * backups, then call {@link #assemble} and {@link #publish}. The node cannot start on an unpublished directory, and an
+ * interrupted rebuild starts from scratch. Not thread-safe.
  */
 public interface DirectoryRebuild {
     /**
-     * Takes the copy of the namespace's file, and the file itself with it, in the place of any that was taken before.
+     * Takes ownership of a namespace backup file, replacing any added before.
      *
-     * @throws UnusableCopyException if it is damaged or foreign; the next older one may be offered then
+     * @throws UnusableCopyException if it is damaged or foreign; the caller may then try an older one
      */
     void takeNamespace(Path copy) throws UnusableCopyException, IOException;
 
     /**
-     * Takes a copy of a container's file, and the file itself with it. At most one of each container is taken.
+     * Takes ownership of a container's backup file. At most one is accepted per container.
      *
-     * @param backup where the copy stands in its target; recorded as the container's backup
-     * @param made when; remote garbage that was due by then may have been removed since
-     * @throws UnusableCopyException if it is damaged or another's; the next older one may be offered then
+     * @param backup its location in the target, which is recorded as the container's backup
+     * @param made when it was made; remote garbage that was due by then may since have been deleted
+     * @throws UnusableCopyException if it is damaged or foreign; the caller may then try an older one
      */
     void takeContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
             throws UnusableCopyException, IOException;
 
-    /** Whether a container's copy was taken, and leaves out the bytes of inline objects. */
+    /** Whether the container's backup was added, and omits the data of inline objects. */
     boolean lacksInline(ContainerRef container);
 
-    /** Takes those bytes from another copy of the container, as far as it has them. */
+    /** Fills in missing inline data from another backup of the container, where that has it. */
     void fillInline(ContainerRef container, Path copy) throws UnusableCopyException, IOException;
 
     /** Begins on the backups of a cluster that owned a target before. Call it after all own copies, for the latest owner first. */
@@ -47,7 +47,9 @@ public interface DirectoryRebuild {
     interface FormerOwner {
         void takeNamespace(Path copy) throws UnusableCopyException, IOException;
 
-        /** As {@link DirectoryRebuild#takeContainer}, but leaves a bucket that was deleted, or that has a successor. */
+        /**
+         * Works like {@link DirectoryRebuild#takeContainer}, but skips a bucket that was deleted or has a successor.
+         */
         void offerContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
                 throws UnusableCopyException, IOException;
     }
@@ -56,21 +58,21 @@ public interface DirectoryRebuild {
     void merge(Path full, Path increment) throws UnusableCopyException, IOException;
 
     /**
-     * Puts the files in order with each other: rows of containers that the namespace's copy does not know, what
-     * accounts hold, the index of open work, terms, and what ended with the node.
+     * Reconciles the files: containers missing from the namespace backup, account usage, the work index, terms, and
+     * work that ended with the node.
      *
-     * @param newestTerm the highest term that was seen elsewhere; the node's next is higher than it and any in the files
-     * @param lost told of every object version whose bytes were on volumes that are gone, or inline, and nowhere else
+     * @param newestTerm the highest term seen elsewhere; the node's next term exceeds it and every term in the files
+     * @param lost notified of each version whose only data was on lost volumes, or inline
      */
     Rebuilt assemble(long newestTerm, LostObjects lost) throws IOException;
 
     /** Gives up before anything was published, and leaves nothing behind. */
     void discard() throws IOException;
 
-    /** Puts the directory in its place, whole, so that the node may start. */
+    /** Installs the complete directory, so that the node can start. */
     void publish() throws IOException;
 
-    /** Told one by one, container by container and in key order, since there may be millions. */
+    /** Receives lost versions one at a time, by container and key, because there may be millions. */
     @FunctionalInterface
     interface LostObjects {
         void lost(LostObject object) throws IOException;
@@ -79,7 +81,7 @@ public interface DirectoryRebuild {
         record LostObject(ContainerName container, ObjectKey key, VersionId version, long size) {}
     }
 
-    /** A copy of a file from which nothing can be restored; the message says why. */
+    /** A backup file cannot be restored. The message says why. */
     final class UnusableCopyException extends Exception {
         public UnusableCopyException(String message) {
             super(message);

@@ -17,13 +17,13 @@ import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.state.StateKind;
 
 /**
- * What a rebuild has made, and what it could not make.
+ * The result of a directory rebuild.
  *
- * @param containers that are there again, by name
- * @param findings what an operator has to know, in the order in which it was met
- * @param lostVolumes that local bytes were on and that are not at hand; nothing waits for them any more
- * @param targets that hold bytes or garbage of these containers, by name
- * @param dropped what was sealed by the node's master key, which is not there
+ * @param containers the restored containers, by name
+ * @param findings what the operator must know, in order of discovery
+ * @param lostVolumes missing volumes that held data; nothing waits for them any more
+ * @param targets the targets with data or garbage of these containers, by name
+ * @param dropped the state that was sealed with a master key that is missing
  */
 public record Rebuilt(List<Container> containers, Totals totals, List<Finding> findings, Set<VolumeId> lostVolumes,
         List<Target> targets, Dropped dropped) {
@@ -35,11 +35,11 @@ public record Rebuilt(List<Container> containers, Totals totals, List<Finding> f
     }
 
     /**
-     * A container that is there again, as it was when the copy was made.
+     * A container restored to the time of its backup.
      *
-     * @param sequence of its last change
-     * @param target that the copy came from
-     * @param asOf when the copy was made
+     * @param sequence the sequence number of its last change
+     * @param target where the backup came from
+     * @param asOf when the backup was made
      */
     public record Container(ContainerRef ref, AccountName account, ContainerName name, long sequence, long objects,
             long bytes, String target, Instant asOf, Optional<Protected> protection) {}
@@ -68,11 +68,11 @@ public record Rebuilt(List<Container> containers, Totals totals, List<Finding> f
     public record Target(String name, String fingerprint, long versions) {}
 
     /**
-     * What nobody can open any more.
+     * The sealed state that was dropped because it cannot be decrypted.
      *
-     * @param accessKeys by their ids
-     * @param targets their settings by their names; those without credentials stay
-     * @param kinds every sealed kind of which the backup had something
+     * @param accessKeys the IDs of the keys
+     * @param targets the settings by target name; targets without credentials are not dropped
+     * @param kinds every sealed kind present in the backup
      */
     public record Dropped(List<String> accessKeys, SortedMap<String, Map<String, String>> targets,
             List<StateKind> kinds) {
@@ -85,15 +85,15 @@ public record Rebuilt(List<Container> containers, Totals totals, List<Finding> f
         }
     }
 
-    /** Something that is not as it was. */
+    /** A discrepancy that the rebuild found. */
     public sealed interface Finding {
-        /** The namespace lists a container of which there is no copy: it answers that it is damaged. */
+        /** The namespace lists a container that has no backup. Requests to it fail as damaged. */
         record WithoutFile(ContainerRef container, AccountName account, ContainerName name) implements Finding {}
 
-        /** The namespace's copy is older than this container; it is listed by what its own file says. */
+        /** The container is newer than the namespace backup, so it is registered from its own file. */
         record WithoutRow(ContainerRef container, AccountName account, ContainerName name) implements Finding {}
 
-        /** The name was given anew after this container had been emptied and removed; what is left of it drains. */
+        /** The container was deleted and its name reused. Its remains are garbage-collected. */
         record Superseded(ContainerRef container, AccountName account, ContainerName name) implements Finding {}
 
         /** Two accounts' containers claim one name, and it cannot be told which is the newer: this one is left out. */

@@ -27,9 +27,9 @@ public interface RemoteRemains {
     /** Packs name only account and bucket, so the creation time tells them from those of an earlier namesake. */
     record Bucket(ContainerRef ref, AccountName account, ContainerName name, Instant created) {}
 
-    /** Hears of what is left out. */
+    /** Receives reports of what a salvage has to skip. */
     interface Problems {
-        /** A whole target or volume cannot be used. Throws unless the work is to go on without it. */
+        /** Reports that a whole target or volume is unusable. Throws unless the work may continue without it. */
         void unreachable(String reason) throws IOException;
 
         void skipped(String reason);
@@ -37,16 +37,16 @@ public interface RemoteRemains {
 
     /** Knows the format of backups. */
     interface BackupFiles {
-        /** As {@link DirectoryRebuild#merge}. */
+        /** Merges an incremental backup into a full one, as {@link DirectoryRebuild#merge} does. */
         void merge(Path full, Path increment) throws UnusableCopyException, IOException;
 
-        /** Verifies a backup and moves it away, in the place of any that it has taken before. */
+        /** Verifies a backup and takes ownership of its file, replacing any accepted before. */
         void take(Path full) throws UnusableCopyException, IOException;
 
         /** Whether the backup that was taken leaves out the bytes of inline objects. */
         boolean lacksInline();
 
-        /** Takes those bytes from an older backup, as far as it has them. */
+        /** Fills in missing inline data from an older backup, where that has it. */
         void fillInline(Path full) throws UnusableCopyException;
     }
 

@@ -1,6 +1,6 @@
 /**
- * What brings a lost node's directory back from copies of its files: the port by which copies are handed over and put
- * in order, and what it tells of what was missing. Where copies come from is not known here.
+ * The ports that rebuild a lost node's directory from metadata backups, and report what is missing. This package does
+ * not know where backups come from.
  */
 @NullMarked
 package io.spillway.cluster.api.restore;

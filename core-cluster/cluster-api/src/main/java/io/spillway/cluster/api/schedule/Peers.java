@@ -77,7 +77,7 @@ public interface Peers {
         T on(S node) throws IOException;
     }
 
-    /** One interface on the other nodes. A call ends when its node falls silent. */
+    /** Calls one interface on the other nodes. A call ends when its node stops responding. */
     interface Service<S> {
         Duration BRIEF = Duration.ofSeconds(2);
 

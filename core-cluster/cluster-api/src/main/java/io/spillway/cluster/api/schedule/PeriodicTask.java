@@ -35,7 +35,6 @@ public final class PeriodicTask implements AutoCloseable {
     private @Nullable Thread running;
     private boolean stopped;
 
-    /** One run of a task. */
     @FunctionalInterface
     public interface Work {
         void run() throws Exception;

@@ -190,20 +190,26 @@ public enum StateKind {
         PRIVATE
     }
 
-    /** What backup and restore do with it. */
+    /** How backup and restore treat a kind of state. */
     public enum Restore {
         RESTORED,
-        /** It restricts access, so without the master key it stays, unreadable, and refuses the requests that it may have guarded. */
+        /**
+         * The state restricts access. Without the master key it is restored unreadable, and requests that it may have
+         * guarded are denied.
+         */
         RESTORED_CLOSED,
         /** Left out where a policy's hold keeps data on the premises. */
         UNLESS_HELD,
         /** Stored in each target beside the backups, wrapped for the recovery key. */
         WRAPPED,
-        /** It describes the lost nodes or their logs, or an older copy would grant what was revoked. */
+        /**
+         * The state is reset, because it describes the lost nodes or their logs, or an old backup would grant revoked
+         * access.
+         */
         RESET, NOT_BACKED_UP
     }
 
-    /** What the second site does with it. */
+    /** How site replication treats a kind of state. */
     public enum Site {
         LOCAL,
         /** Sent with the buckets that are replicated. */
@@ -212,7 +218,7 @@ public enum StateKind {
         MIRRORED,
         /** The secondary may have entries of its own, which win. */
         COPIED,
-        /** As {@link #COPIED}, if the operator has agreed. */
+        /** The state is replicated like {@link #COPIED}, but only with the operator's consent. */
         WITH_CONSENT,
         /** Both sites count. The primary's figures replace the secondary's periodically. */
         COUNTERS;
@@ -242,7 +248,7 @@ public enum StateKind {
         return Stream.of(values()).filter(condition).toList();
     }
 
-    /** For people: a plural or collective noun. */
+    /** Returns the display name, a plural or collective noun. */
     public String title() {
         return title;
     }
@@ -256,7 +262,7 @@ public enum StateKind {
         return (StatePlace.Rows) place;
     }
 
-    /** What the names of its rows begin with. */
+    /** Returns the name prefix of this kind's rows. */
     public String prefix() {
         return rows().prefixes().getFirst();
     }

@@ -87,17 +87,17 @@ public sealed interface StatePlace {
 
     /** How an item names its namespace. */
     enum Owner {
-        /** It concerns the whole appliance, and goes with the default namespace. */
+        /** The item concerns the whole appliance, and belongs to the default namespace. */
         APPLIANCE,
-        /** Every namespace needs it. */
+        /** Every namespace needs the item. */
         ALL,
-        /** Its name is that of the namespace. */
+        /** The item is named after its namespace. */
         NAMESPACE,
-        /** Its name begins with a qualified name, which may be URL-encoded. */
+        /** The row's name begins with a qualified name, which may be URL-encoded. */
         NAME,
-        /** Its value has a line {@code bucket} or {@code namespace}. */
+        /** The row's value has a line {@code bucket} or {@code namespace}. */
         JOB,
-        /** Its name begins with the ID of an import or export. */
+        /** The row's name begins with the ID of an import or export. */
         TRANSFER,
         /** Each line of its value begins with a qualified name. */
         LINE

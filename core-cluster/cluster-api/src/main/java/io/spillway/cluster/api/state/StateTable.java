@@ -26,7 +26,7 @@ public interface StateTable {
         return read(namespace);
     }
 
-    /** What is compared: the values, or empty texts where two entries with one ID are the same. */
+    /** Returns the values that the sites compare, or empty strings where an equal ID implies an equal entry. */
     default Map<String, String> outline(NamespaceName namespace) {
         return read(namespace);
     }
@@ -41,7 +41,7 @@ public interface StateTable {
     /** Adds what the other site counted for itself below format level 25, before its entry is replaced. Idempotent. */
     default void absorb(NamespaceName namespace, String id, String value) throws ObjectStoreException {}
 
-    /** Whether the other site has no say in this entry. */
+    /** Whether replication from the other site must leave this entry unchanged. */
     default boolean isPinned(String id) {
         return false;
     }
@@ -51,7 +51,7 @@ public interface StateTable {
         return false;
     }
 
-    /** What people call an entry, if its ID does not say. */
+    /** Returns a display name for an entry whose ID is not descriptive. */
     default Optional<String> describe(String value) {
         return Optional.empty();
     }
@@ -64,7 +64,10 @@ public interface StateTable {
     /** The pairing that brought this entry ends. Unless this site is the primary, the entry must stay idle. */
     default void unpair(String id) {}
 
-    /** The message is the reason for people; it is empty if this site has no use for the entry. */
+    /**
+     * A local setting overrides the replicated entry. The message gives the reason, and is empty if this site has no
+     * use for the entry.
+     */
     final class Overridden extends IOException {
         public Overridden(String reason) {
             super(reason);

@@ -35,11 +35,11 @@ public record DataSize(long bytes) {
         try {
             return new DataSize(Math.multiplyExact(Long.parseLong(matcher.group(1)), unit));
         } catch (ArithmeticException e) {
-            throw new IllegalArgumentException("this size is larger than anything can be", e);
+            throw new IllegalArgumentException("this size is too large", e);
         }
     }
 
-    /** For people: in the largest binary unit that keeps it exact, or rounded to a tenth where there is none. */
+    /** Formats the size in the largest binary unit that fits, with one decimal if it is not exact. */
     @Override
     public String toString() {
         int unit = 0;

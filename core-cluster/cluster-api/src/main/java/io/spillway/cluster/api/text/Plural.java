@@ -1,6 +1,6 @@
 package io.spillway.cluster.api.text;
 
-/** Numbers of things in sentences. */
+/** Formats counts with singular or plural nouns. */
 public final class Plural {
     private Plural() {}
 
@@ -9,7 +9,7 @@ public final class Plural {
         return "%,d %s%s".formatted(number, thing, number == 1 ? "" : "s");
     }
 
-    /** With the verb that fits: {@code 1 object is}, {@code 3 objects are}. */
+    /** Formats a count with its noun and the matching verb: {@code 1 object is}, {@code 3 objects are}. */
     public static String count(long number, String thing, String ofOne, String ofSeveral) {
         return count(number, thing) + " " + (number == 1 ? ofOne : ofSeveral);
     }

@@ -29,7 +29,7 @@ public final class PrintableWriter extends FilterWriter {
         out.write(printable, 0, length);
     }
 
-    /** A name that has to stay on its line: one with a line break would look like a row of its own. */
+    /** Sanitises a name for a single line, where a line break could fake another row. */
     public static String line(String name) {
         return name.codePoints().map(one -> Character.isISOControl(one) ? '?' : printable(one))
                 .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append).toString();
@@ -41,7 +41,7 @@ public final class PrintableWriter extends FilterWriter {
 
     private static int printable(int one) {
         boolean control = Character.isISOControl(one) && one != '\n' && one != '\r' && one != '\t';
-        // What turns the direction of a text can make it look like another one.
+        // Bidirectional control characters can disguise one text as another.
         boolean turning = (one >= 0x202a && one <= 0x202e) || (one >= 0x2066 && one <= 0x2069);
         return control || turning || one == 0x2028 || one == 0x2029 ? '?' : one;
     }

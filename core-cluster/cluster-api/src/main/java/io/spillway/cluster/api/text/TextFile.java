@@ -18,7 +18,7 @@ import java.util.Optional;
 /** Reads the small text files that people write: policies, price books, lifecycle rules and configurations. */
 public final class TextFile {
 
-    /** The administration API takes no longer text either. */
+    /** The admin API has the same limit. */
     private static final int MOST_BYTES = 512 << 10;
 
     private TextFile() {}

@@ -24,11 +24,9 @@ import io.spillway.policy.fact.Facts.Place;
 import io.spillway.policy.fact.Folder;
 import io.spillway.policy.predicate.Predicate;
 
-/**
- * Object versions as the policy evaluator and others walk them; reads of a container's file are short.
- */
+/** Scans object versions for policy evaluation and other background work. Each read of a container's file is short. */
 public interface Candidates {
-    /** Active containers of the namespace behind {@code after}, by name, at most {@code limit}. */
+    /** Returns up to {@code limit} active containers after {@code after}, by name. */
     List<ContainerEntry> containers(Optional<ContainerName> after, int limit) throws ObjectStoreException;
 
     /** Deleted containers whose files still exist. They may have a history. */
@@ -45,23 +43,23 @@ public interface Candidates {
     List<Candidate> manifests(ContainerRef container, String prefix, Optional<ObjectKey> after,
             Optional<Instant> changedSince) throws ObjectStoreException;
 
-    /** Whose container this is and what it is called, while it is active or draining. */
+    /** Returns the owner and name of an active or draining container. */
     Optional<ContainerEntry> container(ContainerRef ref) throws ObjectStoreException;
 
     /**
-     * Current versions behind {@code after}, in key order, at most {@code limit}, of those that the filter lets
-     * through. A short page is not the end; an empty one is.
+     * Returns up to {@code limit} current versions after {@code after} that pass the filter, in key order. Only an
+     * empty page marks the end.
      */
     List<Candidate> page(ContainerRef container, CandidateFilter filter, Optional<ObjectKey> after, int limit)
             throws ObjectStoreException;
 
     /**
-     * Current versions for estimates over millions of them, which need no proof that every row is sound. The parts together
-     * give each version once; each part is for one thread, and reads when it is asked.
+     * Returns lazy partitions that together yield each current version once. They serve estimates over millions of
+     * versions, and skip row verification. Each partition is for one thread.
      */
     List<Outlines> outlines(ContainerRef container) throws ObjectStoreException;
 
-    /** As {@link #outlines}, with each version's metadata and reads, which take several times as long to read. */
+    /** Returns {@link #outlines} with each version's metadata and read times, which takes several times as long. */
     List<Outlines> outlinesWithMetadata(ContainerRef container) throws ObjectStoreException;
 
     /**
@@ -74,16 +72,16 @@ public interface Candidates {
     /** The prefixes of the next folders at a depth, behind the folder {@code after}, in key order. Only an empty page is the end. */
     List<String> folderPrefixes(ContainerRef container, int depth, Optional<String> after) throws ObjectStoreException;
 
-    /** What the container holds now, and how far a policy has looked at it. */
+    /** Returns the container's object count, last change time and policy scan checkpoints. */
     Standing standing(ContainerRef container) throws ObjectStoreException;
 
     /** Decides whether an expiry deletes a current version or hides it. */
     Versioning versioning(ContainerRef container) throws ObjectStoreException;
 
-    /** The containers that have a lifecycle configuration, by name; answers without a look into their files. */
+    /** Returns the containers with a lifecycle configuration, by name, without opening their files. */
     List<ContainerEntry> withLifecycle();
 
-    /** Whether any container has one; this is asked all the time. */
+    /** Whether any container has a lifecycle configuration. This is called very often. */
     boolean anyLifecycle();
 
     /** Whether rules can lock its versions. */
@@ -92,16 +90,16 @@ public interface Candidates {
     /** The container's own lifecycle configuration, by which objects move and expire beside its policy. */
     Optional<StoredLifecycle> lifecycle(ContainerRef container) throws ObjectStoreException;
 
-    /** The versions that a policy has to look at again, each once. */
+    /** Returns the versions that a policy must evaluate again, each once. */
     Walk changed(ContainerRef container, Changed changed);
 
-    /** Keeps, for good, how far a policy has looked. Only those of the latest two policies are kept. */
+    /** Durably saves a policy's scan checkpoint. Only those of the two latest policies are retained. */
     void reviewed(ContainerRef container, Review review) throws ObjectStoreException;
 
     /** The facts of one current version, as a commit checks them again. */
     Optional<Candidate> current(ContainerRef container, ObjectKey key) throws ObjectStoreException;
 
-    /** The same of many, at one look where the directory can. */
+    /** Returns the current versions of several keys, in one read if possible. */
     default List<Optional<Candidate>> current(ContainerRef container, List<ObjectKey> keys)
             throws ObjectStoreException {
         List<Optional<Candidate>> current = new ArrayList<>(keys.size());
@@ -115,8 +113,8 @@ public interface Candidates {
     Optional<Candidate> exact(ContainerRef container, ObjectKey key, VersionId version) throws ObjectStoreException;
 
     /**
-     * Versions that are not current and have bytes, expired ones too, in the order of their ids, behind {@code after}, at most {@code limit}.
-     * Only an empty page is the end.
+     * Returns up to {@code limit} noncurrent versions with data, including expired ones, in ID order after
+     * {@code after}. Only an empty page marks the end.
      */
     List<Candidate> former(ContainerRef container, Optional<VersionId> after, int limit) throws ObjectStoreException;
 
@@ -131,26 +129,26 @@ public interface Candidates {
 
     record Placed(Candidate version, Place place) {}
 
-    /** As {@link Walk}. */
+    /** A {@link Walk} that also gives each version's position among the versions of its key. */
     interface PlacedWalk {
         Optional<List<Placed>> next(int limit) throws ObjectStoreException;
     }
 
     record ContainerEntry(ContainerRef ref, AccountName account, ContainerName name) {}
 
-    /** Goes through versions, for one thread; none of its reads is long. */
+    /** A cursor over versions that uses only short reads. Not thread-safe. */
     interface Walk {
-        /** What one short read finds, at most {@code limit}, which may be nothing; empty at the end. */
+        /** Returns the next zero to {@code limit} versions, or an empty optional at the end. */
         Optional<List<Candidate>> next(int limit) throws ObjectStoreException;
     }
 
     /**
-     * A container at one moment.
+     * A container's scan state.
      *
-     * @param objects current versions
-     * @param time of its latest change, by the directory's own clock, which never goes back
-     * @param reviews the latest of the two policies that looked last: a container has one at most, and its lifecycle
-     *        configuration; none if no policy has looked at every version yet, or the node was restored since
+     * @param objects the number of current versions
+     * @param time its latest change, by the directory's monotonic clock
+     * @param reviews the checkpoints of its policy and its lifecycle configuration; empty before the first full scan,
+     *     and after a restore
      */
     record Standing(long objects, Instant time, List<Review> reviews) {
         public Standing {
@@ -159,23 +157,23 @@ public interface Candidates {
     }
 
     /**
-     * A policy has looked at every version: at each of them now, or earlier and at all that could have become due since.
+     * The checkpoint of a policy's completed scan, full or incremental.
      *
-     * @param version of the policy that judged
-     * @param instant that decided
-     * @param time of the container when the look began; later changes have this time or a later one
-     * @param whole the instant of the last look that read every version
+     * @param version the policy version
+     * @param instant the time at which rules were evaluated
+     * @param time the container's time when the scan began; later changes have this time or a later one
+     * @param whole the instant of the last full scan
      */
     record Review(String policy, long version, Instant instant, Instant time, Instant whole) {}
 
     /**
-     * Versions over which a policy may decide otherwise than at its last review: they were written or changed since, or have
-     * come of age. So a look at them alone finds what a look at every version would.
+     * Selects the versions that changed or crossed an age threshold since a checkpoint. Scanning only these finds what
+     * a full scan would.
      *
      * @param condition as in {@link CandidateFilter.Matching}
-     * @param timed all comparisons with time that the policy's verdict depends on
-     * @param since the review
-     * @param instant that decides now; it may lie before the review's
+     * @param timed all time comparisons that the verdict depends on
+     * @param since the checkpoint
+     * @param instant the time at which rules are evaluated now; it may precede the checkpoint's
      */
     record Changed(Predicate condition, List<Predicate.ElapsedIs> timed, Review since, Instant instant) {
         public Changed {
@@ -218,7 +216,7 @@ public interface Candidates {
             return reads.orElse(List.of());
         }
 
-        /** Whether it is on the volumes, with a copy in a target that only protects it. */
+        /** Whether the version is local and has a protection copy in a target. */
         public boolean hasCopy() {
             return local && !intended && target.isPresent();
         }
@@ -245,8 +243,8 @@ public interface Candidates {
     }
 
     /**
-     * What the directory may leave out of a page of candidates. It may always let more through; whoever asks checks each
-     * candidate again.
+     * Lets the directory omit versions from a page of candidates. The directory may return more than match, so the
+     * caller checks each candidate again.
      */
     sealed interface CandidateFilter {
         CandidateFilter ALL = new All();
@@ -254,8 +252,8 @@ public interface Candidates {
         record All() implements CandidateFilter {}
 
         /**
-         * Those that may fulfil the condition at the instant. What the directory keeps in columns is decided there; the rest
-         * of the condition lets every candidate through, and one that can never be true lets none through without a look.
+         * Selects the versions that may meet the condition at the instant. The directory evaluates only the parts that
+         * it stores in columns, and reads nothing if the condition can never be true.
          */
         record Matching(Predicate condition, Instant instant) implements CandidateFilter {}
     }

@@ -5,13 +5,14 @@ import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Movement;
 
 /**
- * Intents that differ only in their object versions, such as those of one pack. Whoever counts reads these, not millions of intents.
+ * A group of intents that differ only in their object versions, such as those of one pack. Statistics read cohorts
+ * instead of millions of intents.
  *
- * @param number its place among the cohorts of its container
- * @param bytes of the versions together
+ * @param number the cohort's sequence number in its container
+ * @param bytes the total size of the versions
  */
 public record Cohort(long number, Course course, long intents, long bytes) {
-    /** What the intents share. */
+    /** Holds the attributes that all intents of a cohort share. */
     public record Course(ContainerRef container, Cause cause, Movement movement, TransitionState state) {
         public static Course of(Intent intent) {
             return new Course(intent.container(), intent.cause(), intent.movement(), intent.state());

@@ -15,7 +15,7 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 
 /** Backups of container files, without which no local byte is released. */
 public interface ContainerBackups {
-    /** Active containers behind {@code after}, by reference, at most {@code limit}; damaged ones are among them. */
+    /** Returns up to {@code limit} active containers after {@code after}, by reference, including damaged ones. */
     List<ContainerRef> containers(Optional<ContainerRef> after, int limit) throws ObjectStoreException;
 
     /**
@@ -59,7 +59,7 @@ public interface ContainerBackups {
          */
         record Unheld(String rules, BiPredicate<Candidates.Candidate, Boolean> held) implements InlineObjects {}
 
-        /** As {@link Chain#inline} records it. */
+        /** Returns the label that {@link Chain#inline} records for this selection. */
         default Optional<String> label() {
             return switch (this) {
                 case None _ -> Optional.empty();

@@ -13,23 +13,26 @@ import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectStoreException;
 
 /**
- * What rules expire. A version that expires is set aside with its bytes, wherever they are: clients see it no more, and it
- * does not count against quotas, but it can be brought back for {@link #KEPT}. Then it goes for good.
+ * Expires versions by rule. An expired version is soft-deleted: clients do not see it and quotas do not count it, but
+ * its data stays, and it can be undeleted for {@link #KEPT}. Then it is deleted permanently.
  */
 public interface Expiry {
     Duration KEPT = Duration.ofDays(7);
-    /** The brake looks back so far. */
+    /** The period over which the brake, which stops mass expiry, counts expired objects. */
     Duration BRAKED = Duration.ofHours(24);
-    /** So many objects of a bucket may always expire within {@link #BRAKED}: a few of a small bucket are a large part of it. */
+    /**
+     * This many objects may always expire within {@link #BRAKED}, because a few objects are a large share of a small
+     * bucket.
+     */
     int ALWAYS = 10;
 
     /**
-     * The rule that says so.
+     * The rule that orders an expiry.
      *
-     * @param version of the policy
-     * @param brake the percentage of the bucket that may expire within {@link #BRAKED}, by all rules together
-     * @param keeper who has copies that are to stay, as a follower of the change log. Nothing expires while it follows the bucket,
-     *     and from the first version that does, it never follows it again by itself.
+     * @param version the policy version
+     * @param brake the percentage of the bucket that all rules together may expire within {@link #BRAKED}
+     * @param keeper the change-log follower whose site replicas must survive. Nothing expires while it follows the
+     *     bucket, and after the first expiry it never resumes automatically.
      */
     record ByRule(String policy, long version, String rule, int brake, Optional<String> keeper) {}
 
@@ -42,10 +45,10 @@ public interface Expiry {
     record Due(ObjectKey key, VersionId version, long place, Optional<Instant> touched) {}
 
     /**
-     * What became of due versions.
+     * The outcome of an expiry.
      *
-     * @param expired how many did
-     * @param waiting how many the brake holds back, until a person lets them go
+     * @param expired the number of versions expired
+     * @param waiting the number that the brake holds until an operator approves
      */
     record Result(long expired, long waiting) {
         public static final Result NONE = new Result(0, 0);
@@ -73,11 +76,10 @@ public interface Expiry {
     OptionalLong retain(ContainerRef container, List<Retaining> versions) throws ObjectStoreException;
 
     /**
-     * What can be brought back.
+     * An expired version that can be undeleted.
      *
-     * @param marked whether the object is behind a delete marker, and still among the bucket's versions
-     * @param bytes of the object
-     * @param until when it goes for good
+     * @param marked whether a delete marker hides it, so that it is still among the bucket's versions
+     * @param until when it is deleted permanently
      */
     record Expired(ObjectKey key, VersionId version, boolean marked, long bytes, Instant at, Instant until,
             String policy, String rule) {}
@@ -85,25 +87,25 @@ public interface Expiry {
     /** Where a page ends. */
     record Position(ObjectKey key, VersionId version) {}
 
-    /** By key, then version, behind {@code after}, with keys that begin with the prefix; a page that is not full is the last. */
+    /** Lists expired versions under the prefix after {@code after}, by key and version. A short page is the last. */
     List<Expired> expired(ContainerRef container, String prefix, Optional<Position> after, int limit)
             throws ObjectStoreException;
 
     /**
-     * Brings versions back to where they were, and rules leave them there until {@code stays}. Where a newer object has
-     * taken the place of one, that one stays set aside.
+     * Undeletes versions, and exempts them from rules until {@code stays}. A version that a newer object has replaced
+     * stays soft-deleted.
      *
-     * @return those that are back
+     * @return the undeleted versions
      */
     List<VersionId> bringBack(ContainerRef container, List<VersionId> versions, Instant stays)
             throws ObjectStoreException;
 
-    /** What rules have expired takes room until its time is over: so many versions without a delete marker, and their bytes. */
+    /** The number and size of soft-deleted versions that still use space, excluding those behind delete markers. */
     record Aside(long versions, long bytes) {}
 
     Aside aside(ContainerRef container) throws ObjectStoreException;
 
-    /** Removes such versions for good now. What a delete marker hides stays among the bucket's versions. */
+    /** Permanently deletes soft-deleted versions now. Versions behind a delete marker stay in the bucket. */
     void drop(ContainerRef container, List<VersionId> versions) throws ObjectStoreException;
 
     /** The versions of policies that the brake holds in this bucket now; none in one that is being removed. */
@@ -112,9 +114,9 @@ public interface Expiry {
     record Held(String policy, long version, Instant since) {}
 
     /**
-     * A person has looked, and lets everything expire that the brake holds in this bucket, for so long from now.
+     * Records an operator's approval, for the given time, of all expiries that the brake holds in this bucket.
      *
-     * @return what was held; nothing changes if nothing was
+     * @return what was held; if nothing was, nothing changes
      */
     List<Held> allow(ContainerRef container, Duration time) throws ObjectStoreException;
 }

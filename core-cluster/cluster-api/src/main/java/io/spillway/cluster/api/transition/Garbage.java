@@ -10,7 +10,10 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 
-/** Garbage notes as the collector works them off. A note goes when its bytes are gone, or when others need them still. */
+/**
+ * The garbage collector's queue of garbage notes. A note is removed once its data is deleted, or if other versions
+ * still need that data.
+ */
 public interface Garbage {
     /**
      * Containers behind {@code after}, by reference, draining ones among them, with a note due at {@code now}, from the
@@ -19,35 +22,35 @@ public interface Garbage {
     List<ContainerRef> containersWithGarbage(Instant now, Optional<ContainerRef> after, int limit)
             throws ObjectStoreException;
 
-    /** Notes due at {@code now}, by due time, then id, behind {@code after}, at most {@code limit}. */
+    /** Returns up to {@code limit} notes due at {@code now}, after {@code after}, ordered by due time and ID. */
     List<GarbageNote> due(ContainerRef container, Instant now, Optional<GarbageNote> after, int limit)
             throws ObjectStoreException;
 
-    /** The same of remote bytes alone. */
+    /** Works like {@link #due}, but returns only notes about remote data. */
     List<GarbageNote> remoteDue(ContainerRef container, Instant now, Optional<GarbageNote> after, int limit)
             throws ObjectStoreException;
 
     /**
-     * Settles notes of bytes in packs that others need still, and answers the rest: nobody does, so those bytes are to be
-     * removed, and then the notes settled.
+     * Removes the notes about packs that other versions still use, and returns the rest. The caller deletes their data,
+     * and then removes those notes.
      *
-     * @param deadUntil when a {@link GarbageNote.DeadBytes} of such a pack becomes due
+     * @param deadUntil when the {@link GarbageNote.DeadBytes} of a pack still in use becomes due
      */
     Set<Long> giveUpShares(ContainerRef container, Collection<Long> notes, Instant deadUntil)
             throws ObjectStoreException;
 
     /**
-     * How much of a pack is alive beside dead bytes. Empty if nothing is dead, and while objects are leaving it: the rest may
-     * follow them.
+     * Returns the live share of a pack with dead bytes. It is empty if none are dead, and while objects are leaving the
+     * pack, because the rest may follow.
      */
     Optional<Worn> worn(ContainerRef container, RemoteObject pack) throws ObjectStoreException;
 
     /**
      * A pack with dead bytes.
      *
-     * @param note by which they go at the latest
-     * @param alive which part of its bytes is, from 0 to 1
-     * @param stored when it came to its target
+     * @param note sets the deadline for compaction
+     * @param alive the live fraction, from 0 to 1
+     * @param stored when the pack was uploaded
      */
     record Worn(GarbageNote.DeadBytes note, double alive, Instant stored) {}
 

@@ -11,10 +11,10 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 
 /** Bytes that nothing refers to any more, noted in the commit that dropped the last reference. */
 public sealed interface GarbageNote {
-    /** Ascending in its container. */
+    /** Returns the note's ID, which ascends within its container. */
     long id();
 
-    /** Nothing is removed before this. */
+    /** Returns the earliest time at which the data may be deleted. */
     Instant due();
 
     /** Chunk files; due at once, and removed when nobody reads them. */
@@ -44,9 +44,10 @@ public sealed interface GarbageNote {
     }
 
     /**
-     * What points an object at the remote bytes again, should its local ones be lost with the node before the note is due.
+     * The previous location of a recalled object, which is used again if its local data is lost with the node before
+     * the note is due.
      *
-     * @param entries where each metachunk stands in the remote object, in order
+     * @param entries the position of each metachunk in the remote object, in order
      */
     record WayBack(Generation generation, String storageClass, List<TransitionState.PackEntry> entries) {
         public WayBack {
@@ -54,14 +55,13 @@ public sealed interface GarbageNote {
         }
     }
 
-    /** Versions that expired together; when the note is due, those that nobody has brought back go for good. */
+    /** Covers versions that expired together; when the note is due, those not restored are deleted permanently. */
     record ExpiredVersions(long id, Instant due) implements GarbageNote {}
 
     /**
-     * A pack in which the bytes of versions that are gone lie beside those of others. When the note is due, the others are to
-     * move into a new pack, so that this one can go.
+     * A pack with both deleted and live versions. When the note is due, compaction moves the live ones to a new pack.
      *
-     * @param refusal why that last failed
+     * @param refusal why compaction last failed
      */
     record DeadBytes(long id, Instant due, RemoteObject remote, Optional<String> refusal) implements GarbageNote {}
 

@@ -26,7 +26,7 @@ public record Intent(IntentId id, ContainerRef container, Generation generation,
 
     /** Why an intent exists. */
     public sealed interface Cause {
-        /** The instant that decided: the run's own, which may lie ahead of the clock, or that of the request. */
+        /** Returns the time of the request, or the policy run's evaluation time, which may be in the future. */
         Instant instant();
 
         record ByRule(String policy, long policyVersion, String rule, Instant instant) implements Cause {}
@@ -51,7 +51,7 @@ public record Intent(IntentId id, ContainerRef container, Generation generation,
     /** Where an intent takes its object version. */
     public sealed interface Movement {
         /**
-         * To a target.
+         * Moves a version's data to a target.
          *
          * @param fingerprint the target's identity at planning; another identity under the name stops the intent
          * @param storageClass what {@code x-amz-storage-class} shows once the bytes are remote only
@@ -60,10 +60,12 @@ public record Intent(IntentId id, ContainerRef container, Generation generation,
          */
         record Tier(String target, String fingerprint, String storageClass, Duration keepLocal,
                 Optional<String> from) implements Movement {
-            /** In place of {@code keepLocal}: the local bytes stay, and the commit ends the intent. From format level 25 on. */
+            /**
+             * The {@code keepLocal} value that marks a protection copy: the local data stays, and the commit ends the
+             * intent. Needs format level 25.
+             */
             private static final Duration FOR_GOOD = Duration.ofDays(365_000);
 
-            /** A copy that protects a version. */
             public static Tier copy(String target, String fingerprint, String storageClass) {
                 return new Tier(target, fingerprint, storageClass, FOR_GOOD);
             }
@@ -72,14 +74,14 @@ public record Intent(IntentId id, ContainerRef container, Generation generation,
                 return keepLocal.equals(FOR_GOOD);
             }
 
-            /** From local volumes. */
+            /** Creates a move from local volumes. */
             public Tier(String target, String fingerprint, String storageClass, Duration keepLocal) {
                 this(target, fingerprint, storageClass, keepLocal, Optional.empty());
             }
         }
 
         /**
-         * Back to local volumes for good; the remote copy becomes garbage.
+         * Moves a version's data back to local volumes; the remote object becomes garbage.
          *
          * @param from the target that holds the bytes now
          */
@@ -95,7 +97,6 @@ public record Intent(IntentId id, ContainerRef container, Generation generation,
      */
     public record Generation(ObjectKey key, VersionId version, long length, String digest) {}
 
-    /** Whether it makes a protecting copy, which moves nothing. */
     public boolean copies() {
         return movement instanceof Movement.Tier tier && tier.copies();
     }

@@ -12,7 +12,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 
 /** Resolves the manifests of Swift large objects, whose content is in other objects. */
 public interface LargeObjects {
-    /** For a store without manifests. */
+    /** This instance serves a store without large object manifests. */
     LargeObjects NONE = new LargeObjects() {
     };
 

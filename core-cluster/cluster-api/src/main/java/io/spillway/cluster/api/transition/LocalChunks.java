@@ -14,13 +14,13 @@ import io.spillway.cluster.api.object.ObjectSource;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent.Generation;
 
-/** Room on local volumes for bytes that come back from a target. */
+/** Verifies versions on local volumes, and writes recalled data to them. */
 public interface LocalChunks {
     /**
-     * Reads the version whole from local volumes alone, each block checked, and keeps nothing. Asked before a remote copy
-     * is given up: a pointer says where bytes should be, not that they can be read.
+     * Reads and verifies the whole version from local volumes only. Call it before giving up remote data, because a
+     * pointer does not show that the data is readable.
      *
-     * @return whether every byte of it is there and in order
+     * @return whether all data is present and passes its checksums
      * @throws ObjectStoreException.NoSuchVersion if the generation is no longer the object's
      */
     boolean holds(ContainerRef container, Generation generation) throws ObjectStoreException;
@@ -33,8 +33,8 @@ public interface LocalChunks {
     Map<Generation, byte[]> read(ContainerRef container, List<Generation> versions);
 
     /**
-     * Whether some of the version's bytes were here alone, and went with a node that was restored without them. Asks the
-     * directory, and reads no chunk.
+     * Whether some of the version's data was only local, and was lost with a node that has been restored. It reads no
+     * chunk.
      */
     boolean isLost(ContainerRef container, Generation generation) throws ObjectStoreException;
 
@@ -50,7 +50,7 @@ public interface LocalChunks {
 
     /** Why the volumes cannot serve a version. */
     enum Fault {
-        /** Its volumes or its node are lost. */
+        /** The volumes or the node that held the data are lost. */
         GONE,
         /** A scrub or a read has found its last copy damaged. */
         DAMAGED
@@ -59,7 +59,9 @@ public interface LocalChunks {
     /** Whether {@link #faults} can find anything. It reads no bucket. */
     boolean mayHaveFaults();
 
-    /** What is known against the local bytes of these versions, whether or not a target has them. It reads no chunk. */
+    /**
+     * Returns the known faults of these versions' local data, whether or not a target has the data. It reads no chunk.
+     */
     Map<VersionId, Fault> faults(ContainerRef container, List<Generation> versions) throws ObjectStoreException;
 
     /** The volumes that were abandoned, or did not come with a restore. */
@@ -86,8 +88,8 @@ public interface LocalChunks {
             throws ObjectStoreException, IOException;
 
     /**
-     * The same with one of several metachunks. The write remembers its chunks, since an intent could not name those of a
-     * large version. One that is staged again takes the place of the former, whose chunks are garbage then.
+     * Works like {@link #store} for one of several metachunks. The write records the chunks, because an intent could
+     * not list those of a large version. Staging a metachunk again turns its earlier chunks into garbage.
      *
      * @param metachunk its index in the version, from 0
      */

@@ -10,7 +10,7 @@ import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent.Generation;
 
-/** How a version is cut, and where its pieces are; read from the directory alone. */
+/** Looks up a version's metachunks and their locations, using only the directory. */
 public interface Metachunks {
     /**
      * The metachunks of exactly this version, in order; an empty object has none.

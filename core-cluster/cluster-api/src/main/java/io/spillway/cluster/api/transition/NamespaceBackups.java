@@ -15,6 +15,6 @@ public interface NamespaceBackups {
      */
     long copyNamespaceTo(Path file) throws ObjectStoreException, IOException;
 
-    /** Removes everything from such a copy that does not belong to this namespace, which is not the default one. */
+    /** Reduces a namespace backup to the rows of one namespace, which must not be the default one. */
     void reduceTo(NamespaceName namespace, Path copy) throws IOException;
 }

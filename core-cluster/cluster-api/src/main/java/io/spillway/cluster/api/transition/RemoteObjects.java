@@ -16,20 +16,20 @@ import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 
-/** The remote objects of a container, packs and single ones, each with its last proof. */
+/** A container's remote objects, packed or single, each with its last verification. */
 public interface RemoteObjects {
-    /** Of a read, which is short. */
+    /** The page size keeps each read short. */
     int PAGE = 1000;
 
-    /** By id, behind {@code after}, at most {@code limit}. Ids are above 0. */
+    /** Returns up to {@code limit} remote objects with IDs above {@code after}, in order. IDs are positive. */
     List<Held> page(ContainerRef container, long after, int limit) throws ObjectStoreException;
 
-    /** What targets hold of the container, by the target's name; what only waits there for its removal is not counted. */
+    /** Returns the container's usage by target name, excluding garbage. */
     default Map<String, Amount> byTarget(ContainerRef container) throws ObjectStoreException {
         return byTarget(container, _ -> true);
     }
 
-    /** The same of some remote objects. */
+    /** Returns the usage by target name of the remote objects that match the predicate. */
     default Map<String, Amount> byTarget(ContainerRef container, Predicate<RemoteObject> counted)
             throws ObjectStoreException {
         Map<String, Amount> amounts = new HashMap<>();
@@ -44,11 +44,11 @@ public interface RemoteObjects {
     }
 
     /**
-     * Versions that are read from a target.
+     * A container's usage of a target.
      *
-     * @param objects how many
-     * @param remoteObjects that they share
-     * @param bytes of those, dead ones between the others too
+     * @param objects the number of versions
+     * @param remoteObjects the number of remote objects that hold them
+     * @param bytes the size of those remote objects, including dead bytes
      */
     record Amount(long objects, long remoteObjects, long bytes) {
         public static final Amount NOTHING = new Amount(0, 0, 0);
@@ -58,12 +58,12 @@ public interface RemoteObjects {
         }
     }
 
-    /** The same of those alone whose last proof failed. */
+    /** Returns a page of the remote objects whose last verification failed. */
     List<Held> doubtful(ContainerRef container, long after, int limit) throws ObjectStoreException;
 
     Optional<Held> find(ContainerRef container, long id) throws ObjectStoreException;
 
-    /** The one that holds the bytes of a version; empty if none does. */
+    /** Returns the remote object that holds the version's data, if any. */
     Optional<Held> holding(ContainerRef container, VersionId version) throws ObjectStoreException;
 
     /**
@@ -84,58 +84,61 @@ public interface RemoteObjects {
     /** The latest end of a compliance retention that is in force among these versions. */
     Optional<Instant> retainedUntil(ContainerRef container, List<Generation> versions) throws ObjectStoreException;
 
-    /** For one thread. */
+    /** A cursor over remote objects under retention. Not thread-safe. */
     interface RetainedWalk {
-        /** What one short read finds, each with the latest retention among the versions of that read; empty at the end. */
+        /**
+         * Returns the next batch of remote objects, each with the latest retention among that batch's versions, or
+         * empty at the end.
+         */
         Optional<Map<RemoteObject, Instant>> next() throws ObjectStoreException;
     }
 
-    /** Keeps what became of proofs. A note of an object that is gone changes nothing. */
+    /** Saves verification results, ignoring those of objects that no longer exist. */
     void note(ContainerRef container, List<Note> notes) throws ObjectStoreException;
 
     /**
-     * One that versions point to, or that a note of garbage keeps.
+     * A remote object that versions or a garbage note refer to.
      *
-     * @param versions that point there; 0 if it is garbage
-     * @param dead bytes in it that no version needs
-     * @param first what proved it when it was committed
+     * @param versions the number of versions in it; 0 for garbage
+     * @param dead the bytes that no version needs
+     * @param first the evidence that verified it at commit
      */
     record Held(long id, RemoteObject object, long versions, long dead, Evidence first, Proof proof) {}
 
     /**
-     * The last proof that an object passed, and whether it has failed one since.
+     * An object's last successful verification, and any failure since.
      *
-     * @param at when it passed
+     * @param at when it succeeded
      */
     record Proof(Grade grade, Instant at, Optional<Doubt> doubt) {}
 
-    /** How much a proof looked at; each is worth more than those before it. */
+    /** The depth of a verification, from weakest to strongest. */
     enum Grade {
-        /** The target's own digest of the whole is the one that it answered at first. */
+        /** The target still reports the object's original digest. */
         DIGEST,
-        /** Besides, some of the bytes were fetched and decrypted. */
+        /** The digest matches, and a sample of the data was fetched and decrypted. */
         SAMPLE,
         /** Every byte was read again. */
         WHOLE
     }
 
-    /** A proof that failed. */
+    /** A failed verification. */
     record Doubt(Cause cause, Instant since) {}
 
-    /** What a failed proof has found. */
+    /** Why a verification failed. */
     enum Cause {
         /** There is no such object. */
         MISSING,
-        /** Another object stands there, or it has other bytes. */
+        /** The object was replaced, or its content has changed. */
         ALTERED,
-        /** It was moved to a class from which it has to be restored first. */
+        /** The remote object was moved to an archive class, and must be restored before it can be read. */
         ARCHIVED
     }
 
     /**
-     * What became of a proof.
+     * A verification result to save.
      *
-     * @param key of the remote object, in case that the id is another's by now
+     * @param key the remote object's key, in case its ID has been reused
      */
     record Note(long id, String key, Proof proof) {}
 
@@ -146,6 +149,6 @@ public interface RemoteObjects {
         }
     }
 
-    /** One of them. */
+    /** A version whose remote data is unreadable. */
     record Version(ObjectKey key, VersionId version, long size, String target, Doubt doubt) {}
 }

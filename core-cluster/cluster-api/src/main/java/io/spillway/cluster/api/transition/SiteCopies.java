@@ -5,33 +5,33 @@ import java.util.List;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.transition.Intent.Generation;
 
-/** What another site has of the objects here, for rules that let an object go only where a copy outlives it. */
+/** Verifies site replicas, for rules that expire an object only if another site keeps it. */
 @FunctionalInterface
 public interface SiteCopies {
     SiteCopies NONE = (site, _, _, _) -> new Answer.Wait("there is no site " + site);
 
     /**
-     * Has a site read its copies of some versions. It takes seconds at the most, so it may answer for the first of them only, and
-     * is asked again for the others.
+     * Asks a site to read its replicas of the versions. The call takes seconds at most, so it may cover only the first
+     * versions; call again for the rest.
      *
-     * @param site its name
-     * @param read so many bytes of the first version were read already. If that is all of them, only the site's directory is asked.
+     * @param read the bytes of the first version that were already read. If that is all of them, only the site's
+     *     metadata is checked.
      */
     Answer look(String site, ContainerRef container, List<Generation> versions, long read);
 
-    /** What a site says. */
+    /** The site's verification result. */
     sealed interface Answer {
         /**
-         * No copy of this container counts now.
+         * None of the container's site replicas can be relied on now.
          *
-         * @param reason for a person, and what can be done
+         * @param reason the cause and remedy, for the operator
          */
         record Wait(String reason) implements Answer {}
 
         /**
-         * @param keeper the site as a follower of change logs, see {@link Expiry.ByRule#keeper}
-         * @param copies of the first versions, in their order
-         * @param read bytes of the version behind them that have been read
+         * @param keeper the site's name as a change-log follower; see {@link Expiry.ByRule#keeper}
+         * @param copies the results for the first versions, in order
+         * @param read the bytes already read of the next version
          */
         record Looked(String keeper, List<Copy> copies, long read) implements Answer {
             public Looked {
@@ -40,7 +40,7 @@ public interface SiteCopies {
         }
     }
 
-    /** A copy of one version. */
+    /** The state of one version's site replica. */
     enum Copy {
         /** Every byte was read there, and is what this site has. */
         WHOLE("holds this version"), MISSING("does not hold this version"), CHANGED(
@@ -54,7 +54,6 @@ public interface SiteCopies {
             this.finding = finding;
         }
 
-        /** The same in words. */
         public String at(String site) {
             return "site " + site + " " + finding;
         }

@@ -51,7 +51,7 @@ public sealed interface TransitionState {
      *        its own name
      */
     record Attempt(int number, Epoch owner, String bucket, String remoteKey) {
-        /** By which its object is told from others under the same key. */
+        /** Returns the mark that distinguishes this attempt's object from others under the same key. */
         public String mark(Intent.IntentId intent) {
             return intent + "-" + number;
         }
@@ -73,9 +73,9 @@ public sealed interface TransitionState {
     }
 
     /**
-     * Bytes may be on their way.
+     * The upload may be in progress.
      *
-     * @param uploadId of a large upload that can be resumed, recorded before its first part
+     * @param uploadId the ID of a resumable upload, recorded before its first part
      */
     record Uploading(Attempt attempt, Optional<String> uploadId) implements Attempted {
         public Uploading resumable(String id) {
@@ -131,17 +131,17 @@ public sealed interface TransitionState {
         }
 
         /**
-         * Lets the local bytes go.
+         * Releases the local data.
          *
-         * @param again what the target answered just now of the exact remote version
+         * @param again fresh evidence from the target for the exact remote version
          */
         public Released release(Evidence again) {
             return new Released(remote, again);
         }
 
         /**
-         * Points the directory at the former bytes alone again, because the remote copy did not stand up to its second
-         * proof or is no longer wanted. The remote object becomes a garbage note; the former bytes are not touched.
+         * Reverts to the previous location, because the remote object failed its second verification or is no longer
+         * wanted. The remote object becomes garbage; the previous data is untouched.
          */
         public Abandoned revoke(String reason) {
             return new Abandoned(reason);
@@ -149,10 +149,10 @@ public sealed interface TransitionState {
     }
 
     /**
-     * What a version left for another target.
+     * The previous location of a version that moved between targets.
      *
-     * @param pack by which the directory counts those that need the remote object
-     * @param places of each metachunk there, in order
+     * @param pack the ID under which the directory counts references to the remote object
+     * @param places the position of each metachunk there, in order
      */
     record Former(long pack, RemoteObject remote, String storageClass, List<PackEntry> places) {
         public Former {
@@ -170,9 +170,9 @@ public sealed interface TransitionState {
     }
 
     /**
-     * The bytes are on local volumes again, and no one is pointed at them yet.
+     * The data is on local volumes again, but the metadata does not point to it yet.
      *
-     * @param replicas of the only metachunk; empty if there are several, which the write has staged
+     * @param replicas those of the only metachunk; empty if the write has staged several
      */
     record Fetched(Epoch owner, String writeId, List<ChunkReplica> replicas) implements Abandonable {
         public Fetched {
@@ -189,9 +189,9 @@ public sealed interface TransitionState {
     record Abandoned(String reason) implements TransitionState {
         /** The one reason for which a protected bucket keeps the committed copy: nothing is wrong with it. */
         public static final String RECALLED = "recalled by request";
-        /** No failure: the next run plans the move again. */
+        /** This reason is not a failure: the next run plans the move again. */
         public static final String COPIED_FIRST = "it is copied for protection first";
-        /** No failure: the move protects the version in place of its copy. */
+        /** This reason is not a failure: the move protects the version in place of its protection copy. */
         public static final String MOVED_INSTEAD = "a client has asked for a move";
     }
 
@@ -206,7 +206,7 @@ public sealed interface TransitionState {
             return new PackEntry(copy.offset(), copy.stored());
         }
 
-        /** What they take together. */
+        /** Returns the total stored length of the entries. */
         public static long bytes(List<PackEntry> entries) {
             return entries.stream().mapToLong(PackEntry::length).sum();
         }
@@ -220,10 +220,10 @@ public sealed interface TransitionState {
     record Epoch(long term, NodeId node) {}
 
     /**
-     * What the provider said that proves a remote object.
+     * The provider's response that verifies a remote object.
      *
-     * @param kind of proof, such as {@code crc32c}
-     * @param value what was compared, as the provider gave it
+     * @param kind the check, such as {@code crc32c}
+     * @param value the compared value, as the provider gave it
      */
     record Evidence(String kind, String value, Instant at) {}
 

@@ -26,7 +26,7 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
  * returns.
  */
 public interface Transitions {
-    /** The end of a {@link #stay} that has none: the last instant whose year has four digits. */
+    /** The end time of a permanent {@link #stay}: the last instant with a four-digit year. */
     Instant FOREVER = Instant.parse("9999-12-31T23:59:59.999Z");
 
     /**
@@ -39,10 +39,10 @@ public interface Transitions {
             throws ObjectStoreException;
 
     /**
-     * Says under which key a pack of several versions may come to stand, before its first byte is sent. What stands there at
-     * {@code due} is garbage, unless {@link #commit} has taken it before.
+     * Records a pack's remote key before its upload starts. Anything under that key at {@code due} is garbage, unless
+     * {@link #commit} has claimed it.
      *
-     * @return what the commit names
+     * @return the reservation ID to pass to the commit
      */
     long expect(ContainerRef container, String target, String fingerprint, Attempt attempt, Instant due)
             throws ObjectStoreException;
@@ -58,18 +58,19 @@ public interface Transitions {
     Set<IntentId> commit(SharedPack pack) throws ObjectStoreException;
 
     /**
-     * A pack that has been proven.
+     * A verified pack to commit.
      *
-     * @param expected what {@link #expect} answered
-     * @param entries that it has; some may be of versions that are not committed any more
-     * @param filled bytes of those entries, without those that are committed later
-     * @param deadUntil when the living bytes leave a pack that has dead ones beside them
-     * @param intents of one container and still {@code Planned}, each of a version with one metachunk; at most {@value #MOST}
-     * @param places of each version's bytes in the pack
+     * @param expected the ID that {@link #expect} returned
+     * @param entries the number of entries, including versions that will no longer be committed
+     * @param filled the bytes of those entries, excluding those committed later
+     * @param deadUntil when the pack is compacted if it has dead bytes
+     * @param intents at most {@value #MOST} {@code Planned} intents of one container, each for a version with one
+     *     metachunk
+     * @param places each version's position in the pack
      */
     record SharedPack(long expected, RemoteObject remote, Evidence evidence, Instant releaseDue, int entries,
             long filled, Instant deadUntil, List<Intent> intents, List<PackEntry> places) {
-        /** No target may ask for more. */
+        /** No target may be configured with more versions per pack. */
         public static final int MOST = 4096;
 
         public SharedPack {
@@ -77,7 +78,7 @@ public interface Transitions {
             places = List.copyOf(places);
         }
 
-        /** Some of its versions, for a commit in parts. Those behind them are not dead yet. */
+        /** Returns a range of the versions, for a commit in parts. Later versions do not count as dead yet. */
         public SharedPack part(int from, int to) {
             return new SharedPack(expected, remote, evidence, releaseDue, entries,
                     filled - PackEntry.bytes(places.subList(to, places.size())), deadUntil, intents.subList(from, to),
@@ -86,10 +87,10 @@ public interface Transitions {
     }
 
     /**
-     * Points versions of one pack at another one that has been proven. The former stays for as long as backups may point
-     * there, and goes with whatever else was in it.
+     * Points versions at a new, verified pack. The old pack stays while backups may refer to it, and is then deleted
+     * whole.
      *
-     * @return of how many versions that was done; the others are no longer in the former pack
+     * @return the number of versions moved; the others had already left the old pack
      */
     long repack(Rewritten pack) throws ObjectStoreException;
 
@@ -120,23 +121,23 @@ public interface Transitions {
     }
 
     /**
-     * Says that one of the two copies of a remote object is in another target now. The former copy is removed when no backup needs
-     * it any more.
+     * Records that one of a remote object's two mirrors has moved to another target. The old mirror is deleted once no
+     * backup needs it.
      *
-     * @return whether that was done; otherwise the object is gone or another one, or the copy came too late
+     * @return false if the object is gone or replaced, or the new mirror came too late
      */
     boolean moveCopy(MovedCopy copy) throws ObjectStoreException;
 
     /**
-     * A copy that stands in another target, and has been proven there.
+     * A mirror that was copied to another target and verified there.
      *
-     * @param pack the id of the remote object
-     * @param expected what {@link #expect} answered of the copy
-     * @param copy where that was
-     * @param former what the object was called
-     * @param remote what it is called now: in the pair of the targets that have it
-     * @param left the copy that is not needed any more, as it stands in its target
-     * @param versions that are read from it; one that is not named here has the name of the former target still
+     * @param pack the remote object's ID
+     * @param expected the ID that {@link #expect} returned
+     * @param copy the upload of the new mirror
+     * @param former the object in the old pair of targets
+     * @param remote the object in the new pair
+     * @param left the obsolete mirror
+     * @param versions the versions in it; any that is omitted keeps the old target's name
      */
     record MovedCopy(ContainerRef container, long pack, long expected, Attempt copy, RemoteObject former,
             RemoteObject remote, RemoteObject left, String storageClass, Evidence evidence,
@@ -179,17 +180,17 @@ public interface Transitions {
     Advance advance(Intent intent, TransitionState next) throws ObjectStoreException;
 
     /**
-     * Keeps rules from moving these versions to a target before {@code until}; a later call replaces an earlier one.
-     * Versions that are gone are passed over, and a new version of an object begins without.
+     * Keeps rules from tiering these versions before {@code until}, replacing any earlier pin. Missing versions are
+     * skipped, and a new version starts unpinned.
      */
     void stay(ContainerRef container, List<Generation> versions, Instant until) throws ObjectStoreException;
 
     /**
-     * Has the local bytes of versions kept by another storage policy. Only its name changes here; the bytes follow later, and
-     * reads go on meanwhile. A version that is gone, or has changed since it was judged, is left alone.
+     * Assigns another storage policy to the versions. The data is converted later, and stays readable. Versions that
+     * were deleted or changed since their evaluation are skipped.
      *
-     * @param judged as they were when a rule decided so
-     * @return how many have another storage policy now
+     * @param judged the versions as the rule saw them
+     * @return the number of versions changed
      */
     long store(ContainerRef container, StoragePolicyName storagePolicy, List<Candidate> judged)
             throws ObjectStoreException;
@@ -202,12 +203,12 @@ public interface Transitions {
     /** Containers with open intents behind {@code after}, by reference, from the group's work index; at most {@code limit}. */
     List<ContainerRef> containersWithOpenIntents(Optional<ContainerRef> after, int limit) throws ObjectStoreException;
 
-    /** Every intent that the container has a row of, open or over, by id, behind {@code after}, at most {@code limit}. */
+    /** Returns up to {@code limit} of the container's intents, open or finished, in ID order after {@code after}. */
     List<Intent> all(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException;
 
     /**
-     * The same intents in cohorts, by number, behind {@code after}, at most {@code limit}. The first number is 1. An intent that
-     * takes a step between two pages may be in both.
+     * Returns up to {@code limit} cohorts of all intents, by number after {@code after}. Numbers start at 1. An intent
+     * that advances between two pages may be in both.
      */
     List<Cohort> cohorts(ContainerRef container, long after, int limit) throws ObjectStoreException;
 
@@ -220,7 +221,7 @@ public interface Transitions {
     /** Returns a page of the cohorts of open intents. Below format level 26, it includes the finished ones. */
     List<Cohort> openCohorts(ContainerRef container, long after, int limit) throws ObjectStoreException;
 
-    /** Open intents of a container by id, behind {@code after}, at most {@code limit}. */
+    /** Returns up to {@code limit} open intents, in ID order after {@code after}. */
     List<Intent> open(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException;
 
     /**
@@ -230,9 +231,12 @@ public interface Transitions {
     DueIntents due(ContainerRef container, Optional<IntentId> after, int limit, Instant releasedBy)
             throws ObjectStoreException;
 
-    /** What came of an attempt to advance an intent. A commit without an answer is an {@code OutcomeUnknown} instead. */
+    /**
+     * Reports the result of an attempt to advance an intent. A commit without a response is an {@code OutcomeUnknown}
+     * instead.
+     */
     sealed interface Advance {
-        /** Durable. */
+        /** The new state is durable. */
         record Advanced(Intent intent) implements Advance {}
 
         /**

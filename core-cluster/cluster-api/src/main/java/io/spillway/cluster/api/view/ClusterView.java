@@ -20,8 +20,8 @@ import io.spillway.cluster.api.object.RequestContext;
 /** The cluster as its administrator sees it. Reading changes nothing, an object's last access included. */
 public interface ClusterView {
     /**
-     * How the cluster stands now. Answers within seconds whatever state its parts are in: a volume that has failed is
-     * told as failed, it does not make the question fail.
+     * Returns the cluster's status within seconds, whatever state its parts are in. A failed volume is reported, and
+     * does not fail the call.
      */
     ClusterStatus status() throws ObjectStoreException;
 

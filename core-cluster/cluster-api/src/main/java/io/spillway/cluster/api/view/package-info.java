@@ -1,7 +1,6 @@
 /**
- * What an administrator may ask a cluster about itself: how it stands, and where an object's bytes are. Answers are
- * plain records, for people and for pages. Nothing here changes anything, and no path, address or secret of a node
- * comes through.
+ * Read-only administrative queries: the cluster's status and an object's placement. Results are plain records, and
+ * expose no path, address or secret of a node.
  */
 @NullMarked
 package io.spillway.cluster.api.view;

@@ -22,12 +22,12 @@ import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 
 /**
- * Records as CBOR maps with named fields. A field that is absent reads as empty, and one that is unknown is passed over,
- * so that a field can be added without a new format; an alternative of a sealed type is told by the field {@code @}.
+ * Encodes records as CBOR maps with named fields. Absent fields read as empty and unknown ones are ignored, so adding a
+ * field needs no new format. The field {@code @} names the subtype of a sealed type.
  */
 public final class Cbor {
     private static final ObjectMapper MAPPER = mapper();
-    // Finding out how a type is read and written takes longer than doing so.
+    // Readers and writers are cached because building one takes longer than using it.
     private static final ClassValue<ObjectWriter> WRITERS = kept(MAPPER::writerFor);
     private static final ClassValue<ObjectReader> READERS = kept(MAPPER::readerFor);
     private static final ClassValue<ObjectWriter> LIST_WRITERS = kept(type -> MAPPER.writerFor(listOf(type)));
@@ -39,7 +39,7 @@ public final class Cbor {
         return encode(value, value.getClass());
     }
 
-    /** Encodes a value that stands where {@code type}, perhaps a sealed one, is expected. */
+    /** Encodes a value as the declared {@code type}, which may be sealed. */
     public static byte[] encode(Object value, Class<?> type) {
         try {
             return WRITERS.get(type).writeValueAsBytes(value);
@@ -48,7 +48,7 @@ public final class Cbor {
         }
     }
 
-    /** In Base64. */
+    /** Encodes a value as CBOR in Base64. */
     public static String text(Object value) {
         return Base64.getEncoder().encodeToString(encode(value));
     }
@@ -61,17 +61,17 @@ public final class Cbor {
         return decode(ByteBuffer.wrap(bytes), type);
     }
 
-    /** @param bytes with an array behind them */
+    /** Decodes a value from a buffer, which must be backed by an array. */
     public static <T> T decode(ByteBuffer bytes, Class<T> type) {
         try {
             return READERS.get(type).readValue(bytes.array(), bytes.arrayOffset() + bytes.position(),
                     bytes.remaining());
         } catch (IOException e) {
-            throw new UncheckedIOException("these bytes are not a " + type.getName(), e);
+            throw new UncheckedIOException("cannot decode a " + type.getName(), e);
         }
     }
 
-    /** Encodes a list whose elements stand where {@code element} is expected. */
+    /** Encodes a list whose elements have the declared type {@code element}. */
     public static byte[] encodeList(Iterable<?> values, Class<?> element) {
         try {
             return LIST_WRITERS.get(element).writeValueAsBytes(values);
@@ -84,7 +84,7 @@ public final class Cbor {
         try {
             return LIST_READERS.get(element).readValue(bytes);
         } catch (IOException e) {
-            throw new UncheckedIOException("these bytes are not a list of " + element.getName(), e);
+            throw new UncheckedIOException("cannot decode a list of " + element.getName(), e);
         }
     }
 
@@ -109,9 +109,9 @@ public final class Cbor {
         mapper.registerModule(values);
         mapper.setDefaultPropertyInclusion(JsonInclude.Include.NON_ABSENT);
         mapper.configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false);
-        // Maps are copied into an order of this process's own, and a command is the same bytes wherever it is encoded.
+        // Map iteration order differs between processes, and a command must encode to the same bytes everywhere.
         mapper.configure(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS, true);
-        // Records without components, such as an outcome that has nothing to tell.
+        // Some records, such as Outcome.Done, have no components.
         mapper.configure(SerializationFeature.FAIL_ON_EMPTY_BEANS, false);
         for (Class<?> sealed : TypeNames.SEALED) {
             mapper.addMixIn(sealed, Alternative.class);

@@ -16,10 +16,13 @@ public final class CommandCodec {
     /** Format 1: CBOR of the records of this package's types, names as in {@link TypeNames}. */
     static final byte FORMAT = 1;
 
-    /** Stands, with the level's number, before an operation above the base level. Releases that know no levels refuse it. */
+    /**
+     * This byte and the level's number precede an operation above the base level. Releases without format levels reject
+     * it.
+     */
     private static final byte LEVELLED = 0x7f;
 
-    /** An operation as its CBOR has it; the level stands outside, where it is read before anything that it governs. */
+    /** The CBOR body of an operation. The format level precedes it, so that the level is checked first. */
     private record Body(OperationId id, Instant time, Command command, Optional<Duration> lag, Optional<Duration> ahead,
             Optional<Origin> origin) {}
 

@@ -46,8 +46,8 @@ import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.WriteId;
 
 /**
- * The command of every PUT, which most of the log is: its fields in the order of the records, without names. As a CBOR
- * map it would cost a small PUT several percent more. Batches of imports and recalls are written likewise.
+ * Encodes PUT commits, which make up most of the log, as unnamed fields in record order. CBOR maps would slow a small
+ * PUT by several percent. Import and recall batches use the same encoding.
  */
 final class CommitCodec {
     static final byte FORMAT = 6;
@@ -58,7 +58,7 @@ final class CommitCodec {
     private static final byte PACK = 10;
     /** The condition of most imports is encoded once. */
     private static final byte[] IF_ABSENT = Cbor.encode(WriteCondition.IF_ABSENT, WriteCondition.class);
-    /** Bytes of a usual one without its inline bytes; more are found room for. */
+    /** The initial buffer size for one commit, without inline data. */
     private static final int USUAL = 512;
     private static final HexFormat HEX = HexFormat.of();
     private static final List<Origin.Way> WAYS = List.of(Origin.Way.values());
@@ -145,7 +145,7 @@ final class CommitCodec {
                     Optional.of(new Origin(in.readUTF(), WAYS.get(in.readByte()), readRequest(in)))
                             .filter(origin -> !origin.equals(Origin.APPLIANCE)));
         } catch (IOException e) {
-            throw new UncheckedIOException("these bytes are not a commit", e);
+            throw new UncheckedIOException("cannot decode a commit", e);
         }
     }
 
@@ -176,7 +176,7 @@ final class CommitCodec {
                             readOptional(in, _ -> new VersionId(readId(in, 16))))
                     : Cbor.decode(readBytes(in), Outcome.class)));
         } catch (IOException e) {
-            throw new UncheckedIOException("these bytes are not the outcome of a batch", e);
+            throw new UncheckedIOException("cannot decode the outcome of a batch", e);
         }
     }
 

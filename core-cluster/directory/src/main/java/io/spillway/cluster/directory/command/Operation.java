@@ -10,23 +10,23 @@ import io.spillway.cluster.directory.Command;
 import io.spillway.cluster.directory.Directory.OperationId;
 
 /**
- * A command as it was proposed.
+ * A proposed command with its ID and times.
  *
- * @param time never before that of an earlier one; a file's own last time is used where that is later
- * @param lag how much less time than that has certainly passed, if any: what the clock says beyond it ends no lock
- * @param ahead how much later that is than the proposer's clock, if any: the clock was ahead once
+ * @param time the log time, which never decreases; a file uses its own last time if that is later
+ * @param lag how far the time that has certainly passed is behind {@code time}; no lock expires within this gap
+ * @param ahead how far {@code time} is ahead of the proposer's clock, because a clock was once fast
  * @param origin empty for {@link Origin#APPLIANCE}
- * @param level of the directory when it was proposed; a file is migrated by its first operation of a higher level
+ * @param level the directory's format level at proposal; a file is migrated by its first operation of a higher level
  */
 public record Operation(OperationId id, Instant time, Command command, Optional<Duration> lag,
         Optional<Duration> ahead, Optional<Origin> origin, FormatLevel level) {
-    /** One of the lowest level that its command allows. */
+    /** Creates an operation at the lowest format level that its command allows. */
     public Operation(OperationId id, Instant time, Command command, Optional<Duration> lag, Optional<Duration> ahead,
             Optional<Origin> origin) {
         this(id, time, command, lag, ahead, origin, command.minimumLevel());
     }
 
-    /** One of the appliance's own, by a clock that was never set. */
+    /** Creates an internal operation without clock corrections. */
     public Operation(OperationId id, Instant time, Command command) {
         this(id, time, command, Optional.empty(), Optional.empty(), Optional.empty());
     }
@@ -35,12 +35,12 @@ public record Operation(OperationId id, Instant time, Command command, Optional<
         return new Operation(id, time, command, lag, ahead, origin, other);
     }
 
-    /** The time by which locks end. */
+    /** Returns the time that has certainly passed, by which locks expire. */
     public Instant passed() {
         return time.minus(lag.orElse(Duration.ZERO));
     }
 
-    /** By the proposer's clock, with which new dates are compared. */
+    /** Returns the time on the proposer's clock, with which new dates are compared. */
     public Instant clock() {
         return time.minus(ahead.orElse(Duration.ZERO));
     }

@@ -27,13 +27,13 @@ import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists of places in a remote object. A version of 5 TiB has 81,920, and a command has to fit an entry of the log. They mostly
- * follow each other at the same distance, so each is written as what differs from the one before.
+ * Delta-encodes lists of pack entries. A 5 TiB version has 81,920, mostly evenly spaced, and a command must fit one log
+ * entry.
  */
 final class PlaceLists {
     private PlaceLists() {}
 
-    /** To be called before anything else is added to the module. */
+    /** Registers the list codecs. Call it before adding anything else to the module. */
     static void register(SimpleModule module) {
         module.setSerializers(new SimpleSerializers() {
             @Override
@@ -70,7 +70,7 @@ final class PlaceLists {
             try {
                 return decode(ByteBuffer.wrap(parser.getBinaryValue()));
             } catch (BufferUnderflowException e) {
-                throw new IOException("a list of places ends early", e);
+                throw new IOException("a list of pack entries is truncated", e);
             }
         }
     }
@@ -98,7 +98,7 @@ final class PlaceLists {
         return out.toByteArray();
     }
 
-    /** How many differ in nothing: two zeros, and the number. */
+    /** Writes a run of entries with unchanged gap and length, as two zeros and the count. */
     private static int writeAlike(ByteArrayOutputStream out, int alike) {
         if (alike > 0) {
             write(out, 0);
@@ -127,7 +127,7 @@ final class PlaceLists {
         return places;
     }
 
-    /** Seven bits a byte, lowest first, all but the last with the eighth set; the lowest bit of all is the sign. */
+    /** Writes a zigzag varint: seven bits per byte, least significant first. */
     private static void write(ByteArrayOutputStream out, long value) {
         long left = value << 1 ^ value >> 63;
         while (left >>> 7 != 0) {

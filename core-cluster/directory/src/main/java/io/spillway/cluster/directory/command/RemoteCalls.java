@@ -43,7 +43,7 @@ public final class RemoteCalls {
         }
     };
 
-    /** Bounded, like the next two, by the methods of the query interfaces. */
+    /** The number of query methods bounds these three caches. */
     private static final Map<Method, String> SIGNATURES = new ConcurrentHashMap<>();
     private static final Map<Type, ObjectWriter> WRITERS = new ConcurrentHashMap<>();
     private static final Map<Type, ObjectReader> READERS = new ConcurrentHashMap<>();

@@ -23,7 +23,7 @@ import io.spillway.cluster.directory.StreamCommand;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.UpkeepCommand;
 
-/** The name of each alternative in the log and in the files. A name is never changed or given again. */
+/** The stored name of each subtype of a sealed type. A name is never changed or reused. */
 final class TypeNames {
     static final List<Class<?>> SEALED = List.of(Command.class, Outcome.class, Refusal.class, Location.class,
             WriteCondition.class, Cause.class, Movement.class, TransitionState.class, GarbageNote.class, Advance.class,

@@ -36,7 +36,7 @@ import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.SealedSecret;
 import io.spillway.cluster.directory.WriteId;
 
-/** Types of one value, each as the shortest CBOR that says it: names as text, ids as raw bytes, times as numbers. */
+/** Compact CBOR codecs for single-value types: names as text, IDs as raw bytes, times as numbers. */
 final class ValueCodecs {
     private static final HexFormat HEX = HexFormat.of();
 

@@ -18,7 +18,7 @@ import io.spillway.cluster.directory.ContainerRows.WriteState;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** What a salvage reads of a bucket's backup. Thread-safe. */
+/** Reads a bucket's metadata backup for salvage. Thread-safe. */
 public final class BackupContents implements AutoCloseable {
     private static final int PAGE = 500;
     private static final byte[] FIRST = new byte[0];
@@ -53,7 +53,7 @@ public final class BackupContents implements AutoCloseable {
         return open.read(reads);
     }
 
-    /** The write of each metachunk of a version, in order. */
+    /** Returns the write ID of each metachunk of a version, in order. */
     public synchronized List<String> writes(VersionId version) {
         return file.all("SELECT lower(hex(write)) FROM metachunk WHERE owner=? ORDER BY idx", row -> row.text(1),
                 Ids.raw(version));

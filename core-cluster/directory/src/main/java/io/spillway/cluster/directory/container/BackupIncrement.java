@@ -16,7 +16,7 @@ import io.spillway.cluster.directory.sqlite.Table;
 
 /** An incremental backup: the keys of the rows that changed since a mark, and those of the rows that still exist. */
 public final class BackupIncrement {
-    /** Journal entries of one read transaction: some tens of milliseconds. */
+    /** A read transaction over this many journal entries takes some tens of milliseconds. */
     private static final int STEP = 10_000;
 
     private BackupIncrement() {}

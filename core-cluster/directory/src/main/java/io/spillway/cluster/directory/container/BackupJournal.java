@@ -20,10 +20,10 @@ final class BackupJournal {
             CREATE TABLE journal (
               id INTEGER PRIMARY KEY, time INTEGER NOT NULL, tbl TEXT NOT NULL, k1 ANY, k2 ANY, k3 ANY) STRICT""";
 
-    /** About the rows of an object. With more entries than that, a full backup is cheaper. */
+    /** An object has about this many rows. With more journal entries per object, a full backup is cheaper. */
     private static final long ENTRIES_PER_OBJECT = 4;
     private static final long SPARE_ENTRIES = 100_000;
-    /** More than a second of writes adds; removing them takes some milliseconds. */
+    /** This exceeds the entries that a second of writes adds, and takes a few milliseconds to delete. */
     private static final long TRIMMED_AT_ONCE = 100_000;
     /** Emptying the whole table frees pages without visiting their rows. Later trims remove a longer journal. */
     private static final long TRUNCATED_AT_ONCE = 20 * TRIMMED_AT_ONCE;

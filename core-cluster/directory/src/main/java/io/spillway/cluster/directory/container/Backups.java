@@ -12,7 +12,10 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.UpkeepCommand.RecordBackup;
 import io.spillway.cluster.directory.command.Cbor;
 
-/** The backups that the header knows of: the newest in each target. Whoever replaces one removes it from its target. */
+/**
+ * Tracks the newest backup in each target, in the container's header. The caller that replaces a backup deletes the old
+ * one from its target.
+ */
 final class Backups {
     private static final int PAGE = 500;
 
@@ -73,14 +76,17 @@ final class Backups {
         header.backupSequence = Math.max(header.backupSequence, sequence);
     }
 
-    /** The container goes: nobody will replace its backups any more. */
+    /** Schedules the backups of a deleted container for deletion, since no newer backup will replace them. */
     static void leave(Transaction tx, long grace) {
         long due = Math.max(grace, tx.now() + ProtectionRow.of(tx).keepAt(tx.passed()));
         of(tx.header()).forEach(each -> GarbageTable.noteAlone(tx, each.object(), due));
         tx.header().backup = null;
     }
 
-    /** The container is in use again, and the notes of {@link #leave} would remove its next backups too. */
+    /**
+     * Cancels the garbage notes of {@link #leave} for a reopened container, because they would delete its next backups
+     * too.
+     */
     static void stay(Transaction tx) {
         for (List<GarbageNote> page = GarbageTable.all(tx.file(), 0, PAGE); !page.isEmpty(); page = GarbageTable
                 .all(tx.file(), page.getLast().id(), PAGE)) {

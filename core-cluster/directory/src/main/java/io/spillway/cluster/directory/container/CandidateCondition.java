@@ -13,16 +13,17 @@ import io.spillway.policy.predicate.Predicate.PredicateVisitor;
 import io.spillway.policy.predicate.Relation;
 
 /**
- * A pushed-down condition as SQL over the columns of a version. None of the columns is ever NULL ({@code last_read} has
- * the stand-in that the facts have), so SQL's truth is the condition's own and is never unknown.
+ * Translates a pushed-down predicate into SQL over a version's columns. No operand is ever NULL ({@code last_read}
+ * defaults to the creation time), so the SQL result is never unknown.
  *
- * <p>The columns hold whole milliseconds, a bound may lie between two: it is moved to the next one on the side where that
- * changes nothing, so that no comparison is widened or narrowed.
+ * <p>Columns hold whole milliseconds. A finer bound is rounded in the direction that preserves the comparison.
  */
 final class CandidateCondition implements PredicateVisitor<String> {
     private static final BigInteger NANOS_PER_SECOND = BigInteger.valueOf(1_000_000_000);
     private static final BigInteger NANOS_PER_MILLI = BigInteger.valueOf(1_000_000);
-    /** A condition with more of them selects by its key ranges alone: SQL as long as that is slower than what it saves. */
+    /**
+     * A condition with more bind values is filtered by key range only, because such long SQL costs more than it saves.
+     */
     private static final int MOST_VALUES = 2_000;
     private static final String NEVER = "0";
     private static final String ALWAYS = "1";
@@ -36,11 +37,7 @@ final class CandidateCondition implements PredicateVisitor<String> {
         this.now = now;
     }
 
-    /**
-     * The condition in SQL.
-     *
-     * @param values what stands for the question marks, in their order
-     */
+    /** An SQL condition and its bind values, in order. */
     record Text(String sql, List<Object> values) {}
 
     /** @param fileTimes whether their index is complete; without it, a comparison with a file's age lets every version through */
@@ -52,7 +49,7 @@ final class CandidateCondition implements PredicateVisitor<String> {
                 : new Text(ALWAYS, List.of());
     }
 
-    /** The last whole millisecond that is at least so long before the instant. */
+    /** Returns the instant minus the duration, rounded down to milliseconds. */
     static long millis(Instant instant, Duration before) {
         return floor(nanos(instant).subtract(nanos(before)));
     }
@@ -80,7 +77,10 @@ final class CandidateCondition implements PredicateVisitor<String> {
         return "(" + search(bounds, 0, bounds.size()) + " OR " + others.accept(this) + ")";
     }
 
-    /** A binary search, since a rule on folders names hundreds of prefixes. A key is in a range if an odd number of bounds is not behind it. */
+    /**
+     * Builds a binary search, since a rule on folders names hundreds of prefixes. A key is in a range if an odd number
+     * of bounds are at or below it.
+     */
     private String search(List<byte[]> bounds, int from, int to) {
         if (from == to) {
             return from % 2 == 1 ? ALWAYS : NEVER;
@@ -90,7 +90,7 @@ final class CandidateCondition implements PredicateVisitor<String> {
         return "iif(v.key<?," + search(bounds, from, middle) + "," + search(bounds, middle + 1, to) + ")";
     }
 
-    /** Halved again and again: SQLite bounds the depth of an expression, and a list is as deep as it is long. */
+    /** Joins the parts as a balanced tree, because a flat list could exceed SQLite's expression depth limit. */
     private String joined(String operator, List<Predicate> parts) {
         if (parts.size() == 1) {
             return parts.getFirst().accept(this);
@@ -149,7 +149,7 @@ final class CandidateCondition implements PredicateVisitor<String> {
         };
     }
 
-    /** The last whole millisecond at or before the bound; the outermost that a column can hold if that is further out. */
+    /** Rounds nanoseconds down to milliseconds, clamped to the range of a long. */
     private static long floor(BigInteger bound) {
         BigInteger[] parts = bound.divideAndRemainder(NANOS_PER_MILLI);
         BigInteger floor = parts[1].signum() < 0 ? parts[0].subtract(BigInteger.ONE) : parts[0];

@@ -21,7 +21,9 @@ import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
-/** The facts of versions: of current ones for the policy evaluator, of others for those who empty a target. */
+/**
+ * Reads versions as policy candidates: current versions for the policy evaluator, and the others for draining a target.
+ */
 final class CandidatePage {
     private static final String COLUMNS = "SELECT " + VersionTable.COLUMNS
             + ", i.id, (SELECT value FROM attributes WHERE version=v.version),"
@@ -56,7 +58,10 @@ final class CandidatePage {
                 row -> read(file, row), after, limit);
     }
 
-    /** Versions in the range for which the condition holds; the plus keeps SQLite from planning by its parts. */
+    /**
+     * Returns the versions in the range that match the condition. The unary plus stops SQLite from choosing an index by
+     * the condition.
+     */
     static List<Candidate> matching(Database file, KeyRange range, String condition, List<Object> values, int limit) {
         List<Object> bound = new ArrayList<>(List.of(range.low(), range.high()));
         bound.addAll(values);
@@ -67,7 +72,7 @@ final class CandidatePage {
                 row -> read(file, row), bound);
     }
 
-    /** Versions {@code v}, by an index that the query names. */
+    /** Selects candidates with a FROM clause that names the index and aliases versions as {@code v}. */
     static List<Candidate> select(Database file, String from, String condition, List<Object> values) {
         return file.allOnce(ReadTable.standIn(file) + COLUMNS + from + INTENT + condition, row -> read(file, row),
                 values);
@@ -86,13 +91,13 @@ final class CandidatePage {
         return keys.stream().map(key -> Optional.ofNullable(found.get(key))).toList();
     }
 
-    /** A version whether it is current or not, or has expired. */
+    /** Finds a current, noncurrent or expired version. */
     static Optional<Candidate> exact(Database file, ObjectKey key, VersionId version) {
         return VersionTable.kept(file, key, version).filter(found -> !found.isMarker())
                 .map(found -> candidate(file, found, IntentTable.hasOpen(file, found.version())));
     }
 
-    /** Versions that are not current, behind an id; delete markers have no bytes that anybody could look for. */
+    /** Lists noncurrent and expired versions after an ID. Delete markers are skipped because they have no data. */
     static List<Candidate> former(Database file, byte[] after, int limit) {
         List<Candidate> found = new ArrayList<>(file.all(FORMER + "WHERE v.version>? AND v.size>0 ORDER BY v.version"
                 + " LIMIT ?", row -> readFormer(file, row), after, limit));

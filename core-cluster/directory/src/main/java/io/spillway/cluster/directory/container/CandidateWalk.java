@@ -16,16 +16,15 @@ import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Pushdown;
 
 /**
- * A walk over the versions that a condition may match, in key order, in steps that are each short for the file: a
- * condition that matches nothing would otherwise keep one read open over a whole container, and its log from being
- * checkpointed. For one thread.
+ * Scans the versions that a condition may match, in key order and in short steps. One long read would block WAL
+ * checkpoints. Not thread-safe.
  */
 public final class CandidateWalk implements RemoteCalls.Cursor {
-    /** Rows that one step looks at, a few milliseconds. */
+    /** Scanning this many rows takes a few milliseconds. */
     private static final int STEP = 10_000;
 
     private final CandidateCondition.Text condition;
-    /** What is not walked yet. */
+    /** The key ranges that remain to be scanned. */
     private Deque<KeyRange> left = new ArrayDeque<>();
 
     @JsonCreator
@@ -41,16 +40,17 @@ public final class CandidateWalk implements RemoteCalls.Cursor {
         }
     }
 
-    /** Whether nothing is left, without having looked. */
+    /** Returns whether no key range remains. It does not read the file. */
     public boolean isOver() {
         return left.isEmpty();
     }
 
-    /** Goes on by one step and answers what it found, at most {@code limit}, which may be nothing. */
+    /** Scans one step, and returns between zero and {@code limit} candidates. */
     List<Candidate> step(Database file, int limit) {
         KeyRange range = left.removeFirst();
         if (key(file, range, 0).isEmpty()) {
-            // A policy may name hundreds of prefixes, and the long statement below is prepared anew each time.
+            // Skip an empty range: a policy may name hundreds of prefixes, and the long statement below is prepared
+            // each time.
             return List.of();
         }
         Optional<byte[]> end = key(file, range, STEP - 1);

@@ -7,19 +7,19 @@ import io.spillway.cluster.directory.container.ChangeTable.Follower;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
- * Up to which change another site has carried out everything, and since when. Remote objects that it may point to are removed
- * only behind this: its pointer would be dead otherwise, and the bytes with it.
+ * Records up to which change the peer site has applied everything, and since when. A remote object that the peer may
+ * reference is deleted only after that, or the peer would lose data.
  */
 final class CarriedTable {
-    /** So many steps of a grace are kept apart; what was carried out in one of them counts from its end. */
+    /** The grace period is divided into this many intervals. An acknowledgement counts from the end of its interval. */
     private static final int STEPS = 64;
 
     private CarriedTable() {}
 
     /**
-     * Notes that nothing up to a change is missing there.
+     * Records that the peer has every change up to a position.
      *
-     * @param grace for which what was dropped stays nevertheless
+     * @param grace how long dropped remote objects are retained after that
      */
     static void note(Transaction tx, long position, Duration grace) {
         long ends = tx.passed() + Math.min(grace.toMillis(), Long.MAX_VALUE - tx.passed());
@@ -28,12 +28,12 @@ final class CarriedTable {
         tx.file().update("DELETE FROM carried WHERE ends<(SELECT max(ends) FROM carried WHERE ends<=?)", tx.passed());
     }
 
-    /** The positions mean other changes from now on, or the other site may point to more than this one knows. */
+    /** Deletes all acknowledgements, because positions are being reassigned or the peer may hold unknown references. */
     static void forget(Transaction tx) {
         tx.file().update("DELETE FROM carried");
     }
 
-    /** Notes with a position before this one may be worked off, as far as another site is concerned. */
+    /** Returns the position below which the peer site no longer blocks garbage collection. */
     static long end(Database file, long passed) {
         Header header = Header.load(file);
         if (!isHeld(header, ChangeTable.followers(file))) {
@@ -50,11 +50,14 @@ final class CarriedTable {
                             return position;
                         }, passed)
                 .orElse(-1L);
-        // A note may be younger than the last change, since expired versions go without one.
+        // A garbage note may be newer than the last change, because purging expired versions logs no change.
         return carried >= header.lastChange ? Long.MAX_VALUE : carried;
     }
 
-    /** Whether another site may point to what is noted here. One that takes the writes itself was not dropped for being slow. */
+    /**
+     * Returns whether the peer site may reference this site's garbage. A dropped follower still counts if it has become
+     * primary.
+     */
     private static boolean isHeld(Header header, List<Follower> followers) {
         return followers.stream()
                 .anyMatch(each -> each.points() && (!each.dropped() || header.state == Header.State.FOLLOWING));

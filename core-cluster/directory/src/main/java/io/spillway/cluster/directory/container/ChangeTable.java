@@ -43,23 +43,23 @@ final class ChangeTable {
             Change.Kind.RECALLED, Change.Kind.RESTORING, Change.Kind.RESTORED, Change.Kind.STORED);
 
     private static final byte[] NONE = {};
-    /** Behind every key. */
+    /** Sorts after every key. */
     private static final byte[] END = {(byte) 0xff};
-    /** A slot of a container that never had versions, one that is {@code null}, and one with an id. */
+    /** The slot kinds are: unversioned, the null version, and a version with a public ID. */
     private static final int PLAIN = 0;
     private static final int NULL = 1;
     private static final int NAMED = 2;
     private static final String FOLLOWER = "SELECT name, position, dropped, points, crc FROM follower ";
-    /** In place of whether a follower was dropped: the row stands for a copy, not for a place in the log. */
+    /** This value of the {@code dropped} column marks a frozen site replica instead of a log position. */
     private static final int KEEPS = 2;
     private static final String KEEPER = "copy of ";
 
     private ChangeTable() {}
 
-    /** Writes the change whose number the header has just counted. */
+    /** Appends a change at the position that the header has just allocated. */
     static void append(Transaction tx, Change.Kind kind, @Nullable VersionRow row, Optional<VersionRow> former) {
         if (row != null && !(UPKEEP.contains(kind) && tx.header().level.isAtLeast(FormatLevel.V25))) {
-            // What a client writes now is no longer what never came from another site.
+            // A client's write supersedes a version that is still awaited from the other site.
             StreamRow.arrived(tx, row.key(), row.publicId());
         }
         insert(tx, kind, row == null ? NONE : row.utf8(), row == null ? NONE : row.raw(),
@@ -76,9 +76,10 @@ final class ChangeTable {
     }
 
     /**
-     * Notes that a client has deleted what is not here, if somebody may still have to decide over what a lost site had alone.
+     * Logs a client's delete of a missing key, if an operator may still have to resolve a lost site's divergent
+     * versions.
      *
-     * @param unused a version id that nothing has
+     * @param unused a version ID that no version has
      */
     static void miss(Transaction tx, ObjectKey key, VersionId unused) {
         if (tx.header().followers > 0 && follower(tx.file(), Section.SINCE_CHOSEN).isPresent()) {
@@ -108,7 +109,7 @@ final class ChangeTable {
         return new Feed.Changes<>(behind(file, Math.max(follower.get().position, after), limit));
     }
 
-    /** The changes behind a position, as far as they are kept. */
+    /** Returns the retained changes after a position. */
     static List<Change> behind(Database file, long position, int limit) {
         Header header = Header.load(file);
         NavigableMap<Long, Epoch> epochs = epochs(file);
@@ -118,20 +119,20 @@ final class ChangeTable {
                 WHERE position>? ORDER BY position LIMIT ?""", row -> read(row, header, epochs), position, limit);
     }
 
-    /** Whether every change behind a position is kept, for somebody who has not read it. */
+    /** Returns whether some follower causes every change after a position to be retained. */
     static boolean isKeptFrom(Database file, long position) {
         // A function also follows at a secondary site, where replicated changes leave no rows.
         return followers(file).stream().anyMatch(follower -> !follower.dropped && follower.position <= position
                 && !follower.name.startsWith(Origin.FUNCTION));
     }
 
-    /** Other changes get these positions. Those who follow begin anew. */
+    /** Deletes the changes after a position, so that their positions can be reused. All followers are dropped. */
     static void forgetBehind(Transaction tx, long position) {
         dropAll(tx);
         tx.file().update("DELETE FROM change WHERE position>?", position);
     }
 
-    /** When a change was made that is still kept; 0 for any other. */
+    /** Returns the time of a change, or 0 if it is no longer retained. */
     static long timeOf(Database file, long position) {
         return file.one("SELECT time FROM change WHERE position=?", row -> row.number(1), position).orElse(0L);
     }
@@ -168,7 +169,7 @@ final class ChangeTable {
                 : Optional.of(slot == NULL ? VersionId.NULL : Ids.version(version));
     }
 
-    /** What the container holds behind a mark. */
+    /** Lists a page of the container's versions after a mark. */
     static Page page(Database file, Optional<Mark> after, int limit) {
         Header header = Header.load(file);
         NavigableMap<Long, Epoch> epochs = epochs(file);
@@ -189,7 +190,7 @@ final class ChangeTable {
                         : Optional.of(new Mark(rows.getLast().key(), rows.getLast().value().stamp())));
     }
 
-    /** A follower that was dropped begins anew. One that keeps its copy does not follow. */
+    /** Registers a follower. A dropped follower starts again, and one with a frozen replica is ignored. */
     static void follow(Transaction tx, String name) {
         Optional<Follower> known = follower(tx.file(), name);
         if ((known.isEmpty() || known.get().dropped) && !keepsCopy(tx.file(), name)) {
@@ -208,7 +209,7 @@ final class ChangeTable {
                         new Follower(name, Math.min(position, tx.header().lastChange), false, follower.points)));
     }
 
-    /** Remote objects stay until this follower has carried out what drops them. */
+    /** Marks a follower as referencing remote objects, which then stay until it has applied their deletion. */
     static void point(Transaction tx, String name) {
         follower(tx.file(), name)
                 .ifPresent(known -> store(tx, new Follower(name, known.position, known.dropped, true)));
@@ -226,18 +227,18 @@ final class ChangeTable {
         });
     }
 
-    /** Keeps nothing more for a follower that is no further than this. */
+    /** Drops a follower unless it has passed this position. */
     static void drop(Transaction tx, String name, long position) {
         follower(tx.file(), name).filter(follower -> !follower.dropped && follower.position <= position)
                 .ifPresent(slow -> store(tx, new Follower(name, slow.position, true, slow.points)));
     }
 
-    /** The positions that they know mean something else from now on. */
+    /** Drops all followers, because their positions are no longer valid. */
     static void dropAll(Transaction tx) {
         followers(tx.file()).forEach(follower -> drop(tx, follower.name, Long.MAX_VALUE));
     }
 
-    /** Those that were dropped have nothing to come back to in a container that closes. */
+    /** Deletes the dropped followers, which cannot return to a closing container. */
     static void forgetDropped(Transaction tx) {
         tx.file().update("DELETE FROM follower WHERE dropped=1");
         trim(tx);
@@ -260,7 +261,7 @@ final class ChangeTable {
         tx.file().update("DELETE FROM change WHERE position<=?", slowest(tx.file(), tx.header()));
     }
 
-    /** How far the slowest follower is. */
+    /** Returns the position of the slowest follower. */
     static long slowest(Database file, Header header) {
         return header.followers == 0
                 ? header.lastChange
@@ -268,7 +269,7 @@ final class ChangeTable {
                         .orElse(header.lastChange);
     }
 
-    /** Whether somebody has to read something, or to hear that it was dropped. */
+    /** Returns whether any follower has unread changes, or has yet to learn that it was dropped. */
     static boolean isUnread(Database file, Header header) {
         return header.dropped > 0 || slowest(file, header) < header.lastChange;
     }
@@ -278,7 +279,7 @@ final class ChangeTable {
                 .filter(follower -> follower.dropped || follower.position < Header.load(file).lastChange).isPresent();
     }
 
-    /** Whether what a follower has of this container stays there as it is: no change may reach it, such as a delete. */
+    /** Returns whether a follower's replica is frozen, so that no change, such as a delete, may reach it. */
     static boolean keepsCopy(Database file, String name) {
         return file.one(FOLLOWER + "WHERE name=? AND dropped=" + KEEPS, ChangeTable::read, KEEPER + name).isPresent();
     }
@@ -292,7 +293,7 @@ final class ChangeTable {
         tx.file().update("DELETE FROM follower WHERE name=?", KEEPER + name);
     }
 
-    /** A restored node does not know what others still have of its containers. */
+    /** Deletes all records of frozen replicas, because a restored node cannot know whether they still exist. */
     static void endCopies(Database file) {
         file.update("DELETE FROM follower WHERE dropped=" + KEEPS);
     }
@@ -313,18 +314,18 @@ final class ChangeTable {
     }
 
     /**
-     * Who follows, and the last change that it has acknowledged.
+     * A consumer of the change log and its last acknowledged position.
      *
-     * @param points whether it has pointers to remote objects of this site, which stay until it needs them no more
+     * @param points whether it references this site's remote objects, which stay while it needs them
      */
     record Follower(String name, long position, boolean dropped, boolean points) {}
 
-    /** Says which site gives the positions. */
+    /** Starts the first epoch, with the given site as primary. */
     static void firstEpoch(Database file, ClusterId site) {
         store(file, new Epoch(1, site, 1));
     }
 
-    /** The same site gives positions from the next one on, in an epoch of their own. */
+    /** Starts a new epoch of the same site at the next position. */
     static void nextEpoch(Database file, long lastChange) {
         Epoch last = epochs(file).lastEntry().getValue();
         store(file, new Epoch(last.number() + 1, last.site(), lastChange + 1));
@@ -335,18 +336,18 @@ final class ChangeTable {
                 epoch.first());
     }
 
-    /** Another site gives positions from the next one on. */
+    /** Starts the given epoch, when the primary changes. */
     static void nextEpoch(Database file, Epoch epoch) {
         store(file, epoch);
     }
 
-    /** Takes over what another site knows of the positions. */
+    /** Replaces the epochs with those of the other site. */
     static void replaceEpochs(Database file, List<Epoch> epochs) {
         file.update("DELETE FROM epoch");
         epochs.forEach(epoch -> store(file, epoch));
     }
 
-    /** By first position. */
+    /** Returns the epochs, keyed by their first position. */
     private static NavigableMap<Long, Epoch> epochs(Database file) {
         NavigableMap<Long, Epoch> epochs = new TreeMap<>();
         allEpochs(file).forEach(epoch -> epochs.put(epoch.first(), epoch));

@@ -23,21 +23,18 @@ import io.spillway.policy.predicate.Pushdown;
 import io.spillway.policy.predicate.Relation;
 
 /**
- * A walk over the versions that changed or came of age since a review. Each is found by a time in its row, which an index
- * has in order:
- *
+ * Scans the versions that changed, or crossed an age threshold, since a policy's last evaluation. Each is found through
+ * an indexed time:
  * <ul>
- * <li>{@code created} and {@code last_read}: a comparison with the time since then has another answer than at the review,
- * if that time lies between "as long ago as the rule says, seen from then" and the same seen from now;
- * <li>the time in {@link FileTimeTable}: likewise, for the age of the file;
- * <li>{@code created}: it was written since;
- * <li>{@code stays}: rules had to leave it here, and may move it now;
- * <li>{@code touched}: it was read, moved, recalled or given other attributes since, or a move of it was given up.
+ * <li>{@code created}, {@code last_read} and the time in {@link FileTimeTable}: it crossed a rule's threshold;
+ * <li>{@code created}: it is new;
+ * <li>{@code stays}: its exemption from rules ended;
+ * <li>{@code touched}: it was read, moved, recalled or edited, or its move was abandoned.
  * </ul>
  */
 public final class ChangedWalk implements RemoteCalls.Cursor {
     private static final byte[] BEFORE_ALL = {};
-    /** Of one column. Each costs a statement, and SQLite bounds how long the list of those that were walked may be. */
+    /** Each span costs a statement, and SQLite limits the length of the condition that excludes scanned spans. */
     private static final int MOST_SPANS = 32;
 
     private final CandidateCondition.Text condition;
@@ -72,14 +69,14 @@ public final class ChangedWalk implements RemoteCalls.Cursor {
         }
     }
 
-    /** Both ends belong to it. */
+    /** A time range that includes both ends. */
     private record Span(long from, long to) {}
 
     /**
-     * What is left of a span.
+     * The unscanned part of a span.
      *
-     * @param after the last key that was looked at of those with the time {@code span.from}
-     * @param found the condition for versions that an earlier stretch has found
+     * @param after the last scanned key with the time {@code span.from}
+     * @param found an SQL condition that matches the versions found by earlier spans
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared, and the array never leaves this class
     private record Stretch(Time time, Span span, byte[] after, String found) {}
@@ -120,14 +117,14 @@ public final class ChangedWalk implements RemoteCalls.Cursor {
         add(Time.FILE, modified, found);
     }
 
-    /** The times from which on the duration ended between the two instants, whichever is the earlier. */
+    /** Returns the range of timestamps that reached the given age between two instants, in either order. */
     private static Span slid(Instant then, Instant now, Duration duration) {
         boolean forward = then.isBefore(now);
         return new Span(CandidateCondition.millis(forward ? then : now, duration),
                 CandidateCondition.millis(forward ? now : then, duration));
     }
 
-    /** No version that was created later fulfils the condition, unless it was touched. */
+    /** Returns the latest creation time at which an untouched version can match the condition. */
     private static long latest(Predicate condition, Instant now) {
         return switch (condition) {
             case Predicate.And(List<Predicate> parts) ->
@@ -145,7 +142,8 @@ public final class ChangedWalk implements RemoteCalls.Cursor {
 
     private void add(Time time, List<Span> spans, StringBuilder found) {
         List<Span> joined = joined(spans.stream().sorted(Comparator.comparingLong(Span::from)).toList(), 1);
-        // A policy may name thousands of ages. To look at what lies between the nearest is cheaper than so many statements.
+        // A policy may name thousands of ages. Scanning the gaps between nearby spans is cheaper than a statement for
+        // each.
         for (long apart = 2; joined.size() > MOST_SPANS; apart *= 2) {
             joined = joined(joined, apart);
         }
@@ -156,7 +154,9 @@ public final class ChangedWalk implements RemoteCalls.Cursor {
         }
     }
 
-    /** Joins spans that overlap, so that no version is met twice, and those that are at most so many milliseconds apart. */
+    /**
+     * Merges overlapping spans, so that no version is found twice, and spans at most {@code maxGap} milliseconds apart.
+     */
     private static List<Span> joined(List<Span> sorted, long apart) {
         List<Span> joined = new ArrayList<>();
         for (Span span : sorted) {
@@ -174,9 +174,9 @@ public final class ChangedWalk implements RemoteCalls.Cursor {
         return left.isEmpty();
     }
 
-    /** Goes on over {@code most} entries of an index, and answers those whose versions may fulfil the condition. */
+    /** Scans up to {@code limit} index entries, and returns the versions that may match. */
     List<Candidate> step(Database file, int most) {
-        // Most spans hold nothing, and the long statement below is prepared anew each time.
+        // Skip empty spans: most are empty, and the long statement below is prepared each time.
         while (!left.isEmpty() && behind(file, left.getFirst(), 0).isEmpty()) {
             left.removeFirst();
         }
@@ -195,7 +195,7 @@ public final class ChangedWalk implements RemoteCalls.Cursor {
                 + condition.sql() + ") AND NOT (" + stretch.found + ") ORDER BY " + time.order(), values);
     }
 
-    /** What is left of a stretch behind its next entry but {@code skipped}; empty if it has no such entry. */
+    /** Returns the rest of a span after {@code skipped + 1} entries, or empty if it has fewer. */
     private static Optional<Stretch> behind(Database file, Stretch stretch, int skipped) {
         Time time = stretch.time;
         return file.one("SELECT " + time.order() + " " + time.from() + time.behind() + time.column() + "<=? ORDER BY "

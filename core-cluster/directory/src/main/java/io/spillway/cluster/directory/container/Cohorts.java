@@ -19,8 +19,8 @@ import io.spillway.cluster.directory.sqlite.Row;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cohorts that one command or one read meets. Each is read once, and written once by {@link #store}, however many of its
- * intents are touched. So only one of these may change a file at a time.
+ * Caches the cohorts (groups of intents with the same movement and state) that one command or read uses. Each is read
+ * once, and written once by {@link #store}, so only one instance may change a file at a time.
  */
 final class Cohorts {
     /** Lists the cohorts of open intents, so that progress reports skip the cohorts of all the packs of an archive. */
@@ -66,7 +66,7 @@ final class Cohorts {
                 () -> new DamagedRowException(file.file() + " is damaged: cohort " + number + " is missing")));
     }
 
-    /** Counts an intent in, and answers the number of its cohort: the newest if that fits, or else a new one. */
+    /** Adds an intent to the newest cohort if it matches, or else to a new one. Returns the cohort's number. */
     long join(Intent intent) {
         Course course = Course.of(intent);
         if (joined == null || !joined.course().equals(course)) {

@@ -22,7 +22,7 @@ import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.UpkeepCommand;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 
-/** Which command is applied by what, and which ones a closed container still takes. */
+/** Dispatches each container command, and refuses those that the container's state does not allow. */
 final class ContainerApplier {
     private static final long SECOND = 1000;
     private static final long HOUR = Duration.ofHours(1).toMillis();
@@ -42,7 +42,7 @@ final class ContainerApplier {
             return switch (command) {
                 // A secondary site restores objects, but raises no events.
                 case TieringCommand.NoteRestore _ -> new Outcome.Done();
-                // Whoever moves objects by rules passes this container over.
+                // Policies skip a site replica.
                 case TieringCommand.PlanIntents _ -> new Outcome.Taken(List.of(), tx.instant());
                 case TieringCommand.ExpireVersions _ -> new Outcome.Expired(0, 0);
                 case TieringCommand.ChangeStoragePolicy _,TieringCommand.RetainVersions _ -> new Outcome.Moved(0);
@@ -143,7 +143,7 @@ final class ContainerApplier {
             }
             case UpkeepCommand.NoteCount(_, long position, var uploads, var read) -> {
                 var now = new UpkeepCommand.NoteCount.Read(tx.header().applied.index(), tx.header().usage());
-                // Where changes were taken back since, they have to be counted again.
+                // If changes were rewound since the count, the container must be counted again.
                 if (position <= tx.header().lastChange && uploads.map(tx.header().uploads()::equals).orElse(true)
                         && read.map(now::equals).orElse(true)) {
                     tx.header().counted = Math.max(tx.header().counted, position);
@@ -216,7 +216,7 @@ final class ContainerApplier {
         };
     }
 
-    /** Whether a command is for the site alone that clients write to. What only looks after bytes goes on at the others too. */
+    /** Returns whether only the primary site accepts the command. Data maintenance also runs at a standby. */
     private static boolean isOfWriter(ContainerCommand command) {
         return isWrite(command) && !(command instanceof StreamCommand.TakeSection
                 || command instanceof StreamCommand.GoBack || command instanceof StreamCommand.StartWriting
@@ -269,7 +269,7 @@ final class ContainerApplier {
         return new Outcome.Done();
     }
 
-    /** What is kept for a time only is forgotten once an hour of the log's time. */
+    /** Trims the journal and history every second, and old write and upload records every hour, of log time. */
     static void forgetOld(Transaction tx, long before) {
         if (tx.now() / SECOND != before / SECOND) {
             BackupJournal.trim(tx);

@@ -12,7 +12,7 @@ import io.spillway.cluster.directory.sqlite.LoggedFile;
 import io.spillway.cluster.directory.sqlite.OnlineCopy;
 import io.spillway.cluster.directory.sqlite.Table;
 
-/** What a backup holds of a container's file. Inline objects that it leaves out are empty in it. */
+/** Selects the contents of a container's backup. Omitted inline objects have empty bodies. */
 final class ContainerCopy implements OnlineCopy.Content {
     /** A restored node has no callers that retry, and no followers. It rebuilds the reverse directory, and starts with a full backup. */
     private static final Set<String> LEFT_EMPTY = Set.of("operation", "token", "change", "held", "holding", "journal");
@@ -44,7 +44,7 @@ final class ContainerCopy implements OnlineCopy.Content {
         return Table.allOf(file).stream().flatMap(table -> new ContainerCopy(inline).rowsOf(table).stream()).toList();
     }
 
-    /** Writes a consistent copy, synced. Writers and readers of the file go on. */
+    /** Writes and syncs a consistent snapshot without blocking writers or readers. */
     static void write(LoggedFile file, Path copy, long most, InlineObjects inline) {
         OnlineCopy.write(file, copy, new ContainerCopy(inline), most, () -> true);
         try (Database written = Database.open(copy, ContainerSchema.FORMAT)) {

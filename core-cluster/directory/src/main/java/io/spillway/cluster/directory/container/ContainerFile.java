@@ -50,15 +50,15 @@ import org.jspecify.annotations.Nullable;
 /** A container's open file: one writer, which is the log's applier, and a few readers. */
 public final class ContainerFile implements ContainerSettings, AutoCloseable {
     private final LoggedFile file;
-    /** As the last transaction left it; null after one that failed. Only the writer uses it. */
+    /** The header after the last transaction, or null if that failed. Only the writer uses it. */
     private @Nullable Header header;
-    /** As the last commit left it; readers would otherwise read the container's row for each object. */
+    /** Cached at each commit, so that readers need not read the container's row for each object. */
     private volatile Versioning versioning;
     private volatile Optional<ObjectLock.Settings> locking;
     private volatile boolean followed;
     private volatile boolean inUse;
     private volatile HandoffState handoff;
-    /** What its lifecycle configuration will delete, likewise; empty if it has none. */
+    /** The cached lifecycle deadlines; empty without a lifecycle configuration. */
     private volatile Optional<KnownDeadlines> deadlines;
 
     /** Replaced after each commit that changes a document, so a reader of the older state fills only the older cache. */
@@ -75,8 +75,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
     }
 
     /**
-     * Read when somebody first asks, and forgotten when memory is short: those of a thousand rules take half a MiB, and many files
-     * are open.
+     * Loads deadlines lazily and holds them softly, because a thousand rules take half a MiB and many files are open.
      */
     private static final class KnownDeadlines {
         private static final Deadlines NONE = new Deadlines(new Lifecycle(List.of()));
@@ -91,7 +90,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                     deadlines = file.read(LifecycleTable::find).map(StoredLifecycle::deadlines).orElse(NONE);
                     known = new SoftReference<>(deadlines);
                 } catch (RuntimeException e) {
-                    // The rules are damaged. The first who asks hears of it, and not each.
+                    // The rules are damaged. Only the first caller gets the error.
                     known = new SoftReference<>(NONE);
                     throw e;
                 }
@@ -120,7 +119,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
         }
     }
 
-    /** What the file needs to be flushed by. */
+    /** Returns the underlying file, for flushing. */
     public LoggedFile logged() {
         return file;
     }
@@ -139,7 +138,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
         });
     }
 
-    /** These change many versions, and are hardly ever refused. */
+    /** Returns whether the command changes many versions. Such commands are rarely refused. */
     private static boolean isLarge(ContainerCommand command) {
         return command instanceof PlanIntents || command instanceof CommitPack || command instanceof ReleaseIntents
                 || command instanceof Repack || command instanceof HistoryCommand.RollBack
@@ -224,8 +223,8 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                     operation.passed().toEpochMilli(), operation.clock().toEpochMilli(),
                     operation.origin().orElse(Origin.APPLIANCE)), command);
             header.noteUploads(counts);
-            // A full bucket can be emptied, though each marker counts, and its figures can be corrected. What another site has
-            // allowed is not judged again.
+            // Quotas never block deletes (although markers count), usage corrections, or changes that the primary has
+            // accepted.
             return command instanceof DeleteObject || command instanceof ExpireVersions
                     || command instanceof CorrectUsage || command instanceof TakeSection
                     || command instanceof TakeLate
@@ -252,10 +251,9 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
     }
 
     /**
-     * Writes a consistent copy, synced, to a path where nothing is, without the bytes that are inline. Writers and readers
-     * go on.
+     * Writes and syncs a consistent snapshot to a new file, without blocking writers or readers.
      *
-     * @param most bytes that it may take; one that needs more ends as if the disk were full
+     * @param most the maximum size; exceeding it fails like a full disk
      */
     public void copyTo(Path copy, long most, InlineObjects inline) {
         ContainerCopy.write(file, copy, most, inline);
@@ -277,7 +275,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
         return inUse;
     }
 
-    /** How the container locks objects, without a read of the file; empty if it does not. */
+    /** Returns the cached Object Lock configuration, if any. */
     @Override
     public Optional<ObjectLock.Settings> locking() {
         return locking;
@@ -296,13 +294,13 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
         return known;
     }
 
-    /** Whether somebody follows its changes, without a read of the file. */
+    /** Returns whether the change log has a follower, without reading the file. */
     @Override
     public boolean isFollowed() {
         return followed;
     }
 
-    /** What lifecycle rules will delete, without a read of the file if there are none; empty then. */
+    /** Returns the lifecycle deadlines. Without rules it returns empty and does not read the file. */
     @Override
     public Optional<Deadlines> deadlines() {
         return deadlines.map(known -> known.of(file));

@@ -34,9 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The open container files, at most so many. A file that is wanted is opened, a cold one is closed for it; the flusher
- * closes cold ones ahead of need, since closing costs a checkpoint. A file found damaged is not touched again until the
- * next start.
+ * A bounded cache of open container files. Opening a file evicts a cold one; the flusher evicts ahead of demand,
+ * because closing costs a checkpoint. A damaged file is quarantined until it is repaired or the node restarts.
  */
 public final class ContainerFiles implements AutoCloseable {
     public static final String ABANDONED = ObjectStoreException.Damaged.LOST_BUCKET;
@@ -54,7 +53,7 @@ public final class ContainerFiles implements AutoCloseable {
     private final ConcurrentHashMap<ContainerRef, Open> open = new ConcurrentHashMap<>();
     /** Bounded by the number of containers that the group has. */
     private final Map<ContainerRef, String> damaged = new ConcurrentHashMap<>();
-    /** What a person has to know of; bounded alike. */
+    /** The damage to report in alarms, with at most one entry per container. */
     private final Map<ContainerRef, Damage> met = new ConcurrentHashMap<>();
     private final AtomicLong uses = new AtomicLong();
     /** The files that are used most often, by Caffeine's W-TinyLFU. They are closed last, so a walk over all buckets spares them. */
@@ -151,7 +150,7 @@ public final class ContainerFiles implements AutoCloseable {
         return refs;
     }
 
-    /** Puts another file in the place of a damaged one, which is in use again. */
+    /** Replaces a damaged file with an intact one, and ends its quarantine. */
     public void replace(ContainerRef ref, Path whole) throws IOException {
         Open damagedOne = open.remove(ref);
         if (damagedOne != null) {
@@ -255,7 +254,7 @@ public final class ContainerFiles implements AutoCloseable {
         return pathOf(ref).resolveSibling(ref.value() + ".lost");
     }
 
-    /** Whether the file opens, and no damage to it has been met. */
+    /** Returns whether the file opens and is not quarantined. */
     public boolean isIntact(ContainerRef ref) {
         try {
             return exists(ref) && use(ref, _ -> true);
@@ -304,19 +303,19 @@ public final class ContainerFiles implements AutoCloseable {
         return withRemedy(ref, e).replace(pathOf(ref).toString(), ref.value() + ".db");
     }
 
-    /** Damage that was met since the start, of each container the first. */
+    /** Returns the first damage found in each container since startup. */
     public Map<ContainerRef, Damage> damages() {
         return Map.copyOf(met);
     }
 
-    /** What was wrong, and how often somebody met it. */
+    /** A description of damage, when it was first found, and how often. */
     public record Damage(String message, Instant since, long times) {
         public Damage again() {
             return new Damage(message, since, times + 1);
         }
     }
 
-    /** Files that a flush has something to do for, by the first entry that is not on the disk yet. */
+    /** Returns the files that need a flush, ordered by their first unflushed log entry. */
     public List<ContainerFile> unflushed() {
         return open.values().stream().map(entry -> entry.file)
                 .filter(file -> file.logged().wantsFlush())
@@ -347,10 +346,9 @@ public final class ContainerFiles implements AutoCloseable {
     }
 
     /**
-     * Closes cold files until a share of the bound is free. Called by the flusher.
+     * Closes cold files until part of the cache is free. The flusher calls it.
      *
-     * @param spacious false if the disk is nearly full: then every file is closed that nobody uses just now, since the
-     *        write-ahead log beside an open one takes some MiB
+     * @param spacious false if the disk is nearly full, which closes all idle files, because each WAL takes several MiB
      */
     public void closeAhead(boolean spacious) {
         int wanted = open.size() - (spacious ? most - most / FREE_SHARE : 0);
@@ -378,7 +376,7 @@ public final class ContainerFiles implements AutoCloseable {
         }
     }
 
-    /** What the file holds is flushed before it is closed: SQLite's own checkpoint at closing may fail unheard. */
+    /** Flushes and closes an idle file. SQLite's own checkpoint at closing could fail silently. */
     private boolean closeUnlessUsed(ContainerRef ref) {
         return open.computeIfPresent(ref, (_, entry) -> {
             if (entry.file.logged().isUsed()) {

@@ -89,7 +89,7 @@ public interface ContainerReads extends HistoryReads {
     /** All metachunks of exactly this generation; empty if it is gone. */
     Optional<List<Metachunk>> metachunks(Generation generation);
 
-    /** What the container holds and may hold. */
+    /** Returns the container's usage and quotas. */
     ContainerQuota quota();
 
     List<NotificationRule> notifications();
@@ -112,19 +112,19 @@ public interface ContainerReads extends HistoryReads {
 
     Feed<Change> changes(String follower, long after, int limit);
 
-    /** What another site is told next; empty if it has everything. */
+    /** Returns the next replication batch for the peer site, or empty if the peer is up to date. */
     Optional<Section> section(Section.Ask ask);
 
-    /** How far the container has come that takes its changes from another site. */
+    /** Returns the replication progress of a site replica. */
     Section.Standing streamed();
 
-    /** Whether clients write to the container here. */
+    /** Returns whether this site is the container's primary. */
     boolean isWriting();
 
-    /** What so many slots hold behind a mark. */
+    /** Summarises up to {@code limit} version slots after a mark, for comparison with the peer site. */
     Section.Check check(Optional<Mark> after, int limit);
 
-    /** What the slots of a stretch hold. */
+    /** Summarises a key range, for comparison with the peer site. */
     Section.Check check(Section.Stretch stretch);
 
     List<LateSlot> late(Optional<LateSlot> after, int limit);
@@ -133,7 +133,7 @@ public interface ContainerReads extends HistoryReads {
 
     boolean isFollower(String name);
 
-    /** Whether what a follower has of this container stays there as it is. */
+    /** Returns whether a follower's replica of this container is frozen. */
     boolean keepsCopy(String follower);
 
     boolean isPointing(String follower);
@@ -148,13 +148,15 @@ public interface ContainerReads extends HistoryReads {
     /** Changes that are kept for a follower. */
     record Backlog(String follower, long position, long changes) {}
 
-    /** Those who hold changes back, the slowest first. */
+    /** Returns the followers with unread changes, slowest first. */
     List<Backlog> backlogs();
 
-    /** What the container holds, and the change and the log entry that it includes. */
+    /** The container's usage, as of a change position and a log index. */
     record Counted(AccountName account, Usage usage, long position, OpenUploads uploads, long applied) {}
 
-    /** Counts row by row, which takes seconds in a bucket of millions. Answers by how much the kept figures are wrong. */
+    /**
+     * Recounts all rows, and returns the correction to the stored usage. This takes seconds for millions of objects.
+     */
     Usage miscount();
 
     Counted counted();
@@ -163,7 +165,7 @@ public interface ContainerReads extends HistoryReads {
 
     List<ContainerBackups.Recorded> backups();
 
-    /** About as many bytes as a copy for a target takes, rather more than less. */
+    /** Returns a generous estimate of a metadata backup's size. */
     long copyBytes();
 
     long lastCommit(List<IntentId> committed);
@@ -217,18 +219,18 @@ public interface ContainerReads extends HistoryReads {
 
     List<Candidate> candidates(Optional<ObjectKey> after, int limit);
 
-    /** Goes on with a walk, by one step. */
+    /** Advances a scan of policy candidates by one step. */
     List<Candidate> candidates(CandidateWalk walk, int limit);
 
-    /** Goes on with a walk over what has changed, by one step. */
+    /** Advances a scan of changed versions by one step. */
     List<Candidate> candidates(ChangedWalk walk, int limit);
 
-    /** Goes on with a look for locked versions, by one step. */
+    /** Advances a search for locked versions by one step. */
     Optional<ObjectKey> locked(LockedWalk walk);
 
     List<RemoteObjects.Packed> packed(PackedWalk walk);
 
-    /** Goes on with a look for the remote objects of versions under compliance retention, by one step. */
+    /** Advances a scan of the remote objects under compliance retention by one step. */
     List<Retained> retained(LockedWalk walk);
 
     record Retained(RemoteObject object, Instant until) {}
@@ -256,12 +258,12 @@ public interface ContainerReads extends HistoryReads {
 
     List<Candidate> former(Optional<VersionId> after, int limit);
 
-    /** Goes on with a walk over versions that are not current, by one step. */
+    /** Advances a scan of noncurrent versions by one step. */
     List<Placed> placed(PlacedVersions walk, int limit);
 
     Optional<Place> place(ObjectKey key, VersionId version);
 
-    /** As {@link Expiry#aside}. */
+    /** Returns the number and size of the expired versions that can still be restored. */
     Expiry.Aside aside();
 
     List<Expired> expired(String prefix, Optional<Expiry.Position> after, int limit);
@@ -269,10 +271,10 @@ public interface ContainerReads extends HistoryReads {
     /** The object that a slot holds, for a site that lacks it. */
     Optional<Section.Item.Version> lend(ObjectKey key, VersionId slot);
 
-    /** Some current versions, drawn by chance. */
+    /** Returns a random sample of current versions. */
     List<ObjectVersion> sample(int count, long seed);
 
-    /** Of these, what was set aside because another site was chosen. */
+    /** Lists the divergent versions that a failover set aside. */
     List<Expired> leftBehind(String prefix, Optional<Expiry.Position> after, int limit);
 
     List<DivergentChange> divergentChanges(long after, int limit);

@@ -32,8 +32,8 @@ import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
- * Puts a copy of a container's file in order for a new log, after the node that it was copied on is gone. Versions are
- * left as they are, whether their bytes can be read or not: what a client was told to be there is not forgotten.
+ * Prepares a container's metadata backup for a new Raft log during disaster recovery. Versions are retained even if
+ * their data is unreadable, so that no acknowledged write disappears silently.
  */
 public final class ContainerRefit {
     private static final int PAGE = 500;
@@ -42,12 +42,12 @@ public final class ContainerRefit {
     private ContainerRefit() {}
 
     /**
-     * What a copy says of itself.
+     * A summary of a backup.
      *
-     * @param open whether it still took writes
+     * @param open whether the container was still in use
      * @param earliest when its oldest version was written, or {@code latest} without any
-     * @param latest time of an operation
-     * @param replicating whether it was sent to another site
+     * @param latest the time of the last operation
+     * @param replicating whether it was replicated to another site
      * @param kept whether its replication had been ended
      */
     public record Facts(ContainerRef ref, AccountName account, ContainerName name, boolean open, Instant earliest,
@@ -59,7 +59,7 @@ public final class ContainerRefit {
         }
     }
 
-    /** Reads a copy through and makes sure that it is whole, and that container's. */
+    /** Verifies that a backup is intact and belongs to the expected container. */
     public static Facts check(Path copy, ContainerRef expected) throws UnusableCopyException {
         try (Database file = Database.open(copy, ContainerSchema.FORMAT)) {
             file.requireIntegrity();
@@ -91,7 +91,7 @@ public final class ContainerRefit {
                     reader.requireRowsOf("metachunk");
                 }
             }, second);
-            // The first two check their own rows.
+            // The container and stream tables verify their own rows.
             file.requireRows(Set.of("container", "stream", "metachunk"));
             metachunks.join();
         } catch (CompletionException e) {
@@ -100,22 +100,22 @@ public final class ContainerRefit {
     }
 
     /**
-     * How files are put in order.
+     * The options of a restore.
      *
      * @param now the time of the restore
-     * @param graces of what is left behind in a container that goes
-     * @param volumes what is at hand of the node's volumes
+     * @param graces the grace periods for the garbage of a deleted container
+     * @param volumes the node's available volumes
      */
     public record Manner(Instant now, Graces graces, VolumesAtHand volumes) {}
 
-    /** What is to become of the container. */
+    /** Whether the restore retains or deletes the container. */
     public enum Fate {
         STAYS,
-        /** It had been emptied and removed after the copy was made, so its versions go now as they did then. */
+        /** The container was emptied and deleted after the backup, so its versions are deleted again. */
         GOES
     }
 
-    /** What has become of it. */
+    /** The state of a container after its restore. */
     public record Refitted(ContainerWork work, long lastChange, Usage usage, long abortedUploads,
             Optional<Rebuilt.Protected> protection) {}
 
@@ -128,7 +128,7 @@ public final class ContainerRefit {
         try (Database file = Database.open(path, ContainerSchema.FORMAT)) {
             file.update("BEGIN IMMEDIATE");
             file.execute(ContainerSchema.BY_CREATED);
-            // What is given up below is a change that no review knows of.
+            // Policy checkpoints would miss the changes made below.
             ReviewTable.forget(file);
             Header header = Header.load(file);
             header.applied = LogPosition.START;
@@ -144,7 +144,7 @@ public final class ContainerRefit {
             if (followed) {
                 ReplicatedHistory.startWriting(tx.at(now));
             }
-            // Positions behind the copy are given once more, and mean other changes.
+            // Positions after the backup will be reused for different changes.
             ChangeTable.nextEpoch(file, header.lastChange);
             ChangeTable.dropAll(tx);
             ChangeTable.endCopies(file);
@@ -170,8 +170,8 @@ public final class ContainerRefit {
     }
 
     /**
-     * Gives up what nobody goes on with: writes, recalls, and uploads of which a part is lost. What they had written is
-     * no garbage, since any of them may have ended well after the copy was made. Answers the number of uploads.
+     * Aborts open writes, recalls, and uploads with a lost part. Their data does not become garbage, because they may
+     * have completed after the backup. Returns the number of aborted uploads.
      */
     private static long giveUp(Transaction tx, VolumesAtHand volumes) {
         WriteTable.giveUpUnheard(tx);
@@ -185,8 +185,8 @@ public final class ContainerRefit {
     }
 
     /**
-     * A pack that was on its way may have been committed after the copy was made. By now it may hold the only copies of its
-     * objects, so it is no garbage. The audit names it.
+     * Cancels the garbage notes of packs that were being uploaded. Such a pack may have been committed after the
+     * backup, and hold its objects' only data. The audit reports it.
      */
     private static void keepExpectedPacks(Transaction tx, Instant made) {
         List<GarbageNote> page = GarbageTable.all(tx.file(), 0, PAGE);
@@ -203,8 +203,8 @@ public final class ContainerRefit {
     }
 
     /**
-     * Objects that had come back from a target, and whose local bytes are lost, are read from there again. Their remote
-     * bytes are collected only when a backup knows that they are due.
+     * Points recalled objects whose local data is lost back to their previous location. That location is collected only
+     * after a backup records it as due.
      */
     private static void takeWaysBack(Transaction tx, Instant made, Manner manner) {
         Optional<GarbageNote> after = Optional.empty();
@@ -220,7 +220,7 @@ public final class ContainerRefit {
         }
     }
 
-    /** The note goes on keeping the pack unless all of its versions point there again. */
+    /** Reverts the lost versions of one garbage note. The note stays unless all its versions are reverted. */
     private static void takeWaysBack(Transaction tx, GarbageNote.RemoteBytes note, VolumesAtHand volumes) {
         int left = note.waysBack().size();
         for (GarbageNote.WayBack wayBack : note.waysBack()) {

@@ -11,10 +11,10 @@ import io.spillway.cluster.directory.sqlite.FileFormat;
  * rows that a listing walks are narrow, and what it rarely needs stands in side tables.
  */
 final class ContainerSchema {
-    /** "SpCt". */
+    /** The SQLite application ID is "SpCt" in ASCII. */
     private static final int APPLICATION_ID = 0x53704374;
 
-    /** Copies do without it: they are sent to targets again and again, and it can be made anew. */
+    /** Backups omit this index, because they are uploaded often and a restore can rebuild it. */
     static final String BY_CREATED = "CREATE INDEX version_created ON version (created, key, version)";
 
     static final FileFormat FORMAT = new FileFormat("container file", APPLICATION_ID, 21, List.of(

@@ -20,7 +20,7 @@ import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** Walks a file that nobody else has open, page by page, for what a restore has to know of all containers. */
+/** Scans a restored container file for its volumes, targets and lost objects. It needs exclusive access to the file. */
 public final class ContainerSurvey implements AutoCloseable {
     private static final int PAGE = 500;
     private static final byte[] FIRST = new byte[0];
@@ -75,18 +75,18 @@ public final class ContainerSurvey implements AutoCloseable {
         replicas.forEach(replica -> volumes.add(replica.volume()));
     }
 
-    /** Told of a target, again and again. */
+    /** Receives references to targets, possibly several for each target. */
     @FunctionalInterface
     public interface Targets {
         /**
-         * Takes one mention of a target.
+         * Receives one reference to a target.
          *
-         * @param versions whose bytes the target holds; 0 where only garbage or a move is meant
+         * @param versions the number of versions stored there; 0 for garbage or a move
          */
         void target(String name, String fingerprint, long versions);
     }
 
-    /** Names every target that a pointer, a garbage note or an open move names. */
+    /** Reports every target that a pack, a garbage note or an open move references. */
     public void targets(Targets told) {
         for (List<PackTable.Stored> page = PackTable.behind(file, 0, PAGE); !page.isEmpty(); page = PackTable
                 .behind(file, page.getLast().id(), PAGE)) {
@@ -95,7 +95,7 @@ public final class ContainerSurvey implements AutoCloseable {
         notes(note -> {
             switch (note) {
                 case GarbageNote.LocalChunks _,GarbageNote.ExpiredVersions _ -> {
-                    // On a volume.
+                    // These notes reference no target.
                 }
                 case GarbageNote.RemoteBytes bytes ->
                     told.target(bytes.remote().target(), bytes.remote().fingerprint(), 0);
@@ -117,7 +117,10 @@ public final class ContainerSurvey implements AutoCloseable {
         }
     }
 
-    /** Tells of every version, also of those that can be brought back, that is here only, and not whole in this file and on the volumes at hand. */
+    /**
+     * Reports every local-only version, including expired ones, whose data is missing from this file and the available
+     * volumes.
+     */
     public void lost(ContainerName container, VolumesAtHand volumes, LostObjects told) throws IOException {
         for (List<VersionRow> page = VersionTable.behind(file, FIRST, FIRST, PAGE); !page.isEmpty(); page = VersionTable
                 .behind(file, page.getLast().utf8(), page.getLast().raw(), PAGE)) {

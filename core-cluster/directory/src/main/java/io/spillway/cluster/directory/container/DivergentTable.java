@@ -175,7 +175,7 @@ final class DivergentTable {
                 case LOCKS -> tx.file().one(SELECT + "WHERE id=?", DivergentTable::read, id)
                         .ifPresent(change -> {
                             if (change.stays().isPresent()) {
-                                // It leaves nothing to decide.
+                                // A merged exemption needs no decision by an operator.
                                 delete(tx, id);
                             } else {
                                 store(tx, change.merged());

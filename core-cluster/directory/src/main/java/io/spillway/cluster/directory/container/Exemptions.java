@@ -19,7 +19,7 @@ final class Exemptions {
         return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V25);
     }
 
-    /** Stores a row in which one of the two has changed. Only a bucket with a second site logs that. */
+    /** Stores a row whose exemption or last read has changed. The change is logged only if the bucket is replicated. */
     static void update(Transaction tx, VersionRow row) {
         row.update(tx);
         replicate(tx, row);

@@ -35,15 +35,14 @@ import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
 /**
- * Versions that rules have expired. Their metachunks, packs and moves stay as they are, since the row only goes to another
- * table; so nobody who looks after bytes has to know of it. For an object that is behind a delete marker, a row stands for the
- * marker.
+ * Versions that rules have expired and that can still be restored. Only the row moves to this table; metachunks, packs
+ * and moves are unaffected. For an object hidden by a delete marker, the row represents the marker.
  */
 final class ExpiredTable {
     private static final String COLUMNS = "v.key, v.version, v.size, v.created, v.last_read, v.stays, v.touched, v.value,"
             + " v.batch, v.marked, v.crc";
     private static final String NARROW = "SELECT " + COLUMNS + " FROM expired v ";
-    /** So many newer versions are counted to make sure that one is still as far back as it was. */
+    /** The check that a version is still old enough to expire counts at most this many newer versions. */
     private static final long FAR_BACK = 1_000;
 
     private ExpiredTable() {}
@@ -79,7 +78,7 @@ final class ExpiredTable {
         return list(file, "NOT (e." + ExpiryBrake.IS_LEFT + ") AND ", prefix, after, limit);
     }
 
-    /** Of these, what was set aside because another site was chosen. */
+    /** Lists the divergent versions that a failover set aside. */
     static List<Expired> leftBehind(Database file, String prefix, Optional<Position> after, int limit) {
         return list(file, "e." + ExpiryBrake.IS_LEFT + " AND ", prefix, after,
                 limit);
@@ -109,8 +108,8 @@ final class ExpiredTable {
     }
 
     /**
-     * Expires what is still as it was when it was judged, as far as the brake allows. Everything is decided here, in one order for
-     * all runs, so that two of them cannot pass the brake together.
+     * Expires the versions that are unchanged since their evaluation, as far as the expiry brake allows. Deciding in
+     * log order prevents two runs from passing the brake together.
      */
     static Outcome expire(Transaction tx, ExpireVersions command) {
         Optional<String> keeper = command.rule().keeper();
@@ -157,7 +156,7 @@ final class ExpiredTable {
                         .equals(due.touched()));
     }
 
-    /** Whether as many newer versions are there as when the place was counted; a thousand are proof enough. */
+    /** Returns whether a version still has as many newer versions as at its evaluation, counting up to a thousand. */
     private static boolean isBehind(Database file, VersionRow version, long place, boolean current) {
         long newer = Math.min(place - 1, FAR_BACK) - (current ? 1 : 0);
         return newer <= 0 || file.one("SELECT 1 FROM former WHERE key=? AND stamp>? LIMIT 1 OFFSET ?",
@@ -166,7 +165,7 @@ final class ExpiredTable {
 
     private static void expire(Transaction tx, VersionRow version, VersionId marker, long batch,
             ExpireVersions command) {
-        // A move that has not begun would only upload what nobody wants; one that has goes on.
+        // A planned move is abandoned to save a useless upload. A move in progress continues.
         IntentTable.latest(tx.file(), version.version()).filter(intent -> intent.state() instanceof Planned
                 && !(intent.movement() instanceof Intent.Movement.Tier tier && tier.copies()))
                 .ifPresent(intent -> IntentTable.store(tx,
@@ -191,14 +190,17 @@ final class ExpiredTable {
         version.on(new Shelf.Expired(batch, kind)).insert(tx);
     }
 
-    /** Sets versions aside that another site does not know of; a person decides over them. */
+    /** Sets aside versions that the primary does not have, for an operator to resolve. */
     static void leaveBehind(Transaction tx, List<VersionRow> versions) {
         long batch = GarbageTable.noteExpired(tx, tx.after(Section.LEFT_BEHIND));
         versions.forEach(version -> setAside(tx, version, batch, Kind.VERSION));
         ExpiryBrake.note(tx, batch, versions);
     }
 
-    /** Removes what a person no longer wants. The note goes with the last version, since nothing has to end any more. */
+    /**
+     * Deletes divergent versions that an operator has discarded. A batch's garbage note is deleted with its last
+     * version.
+     */
     static Outcome dropLeftBehind(Transaction tx, DropLeftBehind command) {
         int locked = 0;
         for (VersionId id : command.versions()) {
@@ -223,7 +225,7 @@ final class ExpiredTable {
         return new Outcome.Expired(command.versions().size() - locked, locked);
     }
 
-    /** A delete marker stays: what it hides is an old version like others. */
+    /** Permanently deletes expired versions. Delete markers stay, because they hide ordinary noncurrent versions. */
     static Outcome drop(Transaction tx, DropExpired command) {
         for (VersionId id : command.versions()) {
             tx.file().one(NARROW + "JOIN expiry e ON e.id=v.batch WHERE v.version=? AND v.marked<>1 AND NOT (e."
@@ -239,7 +241,7 @@ final class ExpiredTable {
                 row -> new Aside(row.number(1), row.number(2))).orElseThrow();
     }
 
-    /** Takes a version back that was set aside, since another site has it; it is with the former ones then. */
+    /** Restores a set-aside version as noncurrent, because the other site has it. */
     static Optional<VersionRow> takeBack(Transaction tx, ObjectKey key, VersionId version) {
         Optional<VersionRow> aside = find(tx.file(), key, version);
         aside.ifPresent(row -> {
@@ -251,14 +253,14 @@ final class ExpiredTable {
         return aside.map(row -> row.on(Shelf.FORMER));
     }
 
-    /** Nobody can bring anything back into a bucket that is removed. */
+    /** Makes all expired versions due for deletion, since nothing can be restored into a deleted bucket. */
     static void endAll(Transaction tx) {
         for (long batch : ExpiryBrake.batches(tx.file())) {
             GarbageTable.end(tx, new GarbageNote.ExpiredVersions(batch, tx.instant()));
         }
     }
 
-    /** What is left of a batch when its time is over goes for good. */
+    /** Permanently deletes the rest of a batch whose recovery period has ended. */
     static Outcome remove(Transaction tx, RemoveExpired command) {
         if (GarbageTable.isThere(tx.file(), command.note()) && !HistoryBatches.stays(tx, command.note())) {
             for (VersionRow version : ofBatch(tx.file(), command.note())) {
@@ -275,7 +277,10 @@ final class ExpiredTable {
         return new Outcome.Done();
     }
 
-    /** Delete markers first, then the latest versions: where several of a key are asked for, the last one is to be current. */
+    /**
+     * Restores expired versions: delete markers first, then newest first, so that a key's newest version becomes
+     * current.
+     */
     static Outcome bringBack(Transaction tx, BringBack command) {
         List<VersionRow> wanted = new ArrayList<>();
         for (VersionId version : command.versions()) {
@@ -294,7 +299,7 @@ final class ExpiredTable {
         return new Outcome.BroughtBack(back);
     }
 
-    /** The brake counts it no more. */
+    /** Removes a version from the expiry brake's counts. */
     private static void leave(Transaction tx, VersionRow version) {
         if (shelf(version).kind() != Kind.REPLACED) {
             ExpiryBrake.leave(tx, shelf(version).batch(),
@@ -337,7 +342,7 @@ final class ExpiredTable {
         return file.all(NARROW + "WHERE v.batch=?", ExpiredTable::read, batch);
     }
 
-    /** Those with a key from {@code low} on and before {@code high}. */
+    /** Lists expired versions with keys from {@code low}, inclusive, to {@code high}, exclusive. */
     static List<VersionRow> range(Database file, byte[] low, byte[] high) {
         return file.all(NARROW + "WHERE v.key>=? AND v.key<? AND v.marked<>1", ExpiredTable::read, low, high);
     }
@@ -362,7 +367,7 @@ final class ExpiredTable {
         HistoryBatches.leave(tx, shelf(version).batch(), version.size());
     }
 
-    /** Behind an id, in the order of ids, and with bytes. */
+    /** Lists non-empty expired versions after an ID, in ID order. */
     static List<VersionRow> behind(Database file, byte[] version, int limit) {
         return file.all(NARROW + "WHERE v.version>? AND v.size>0 AND v.marked<>1 ORDER BY v.version LIMIT ?",
                 ExpiredTable::read, version, limit);

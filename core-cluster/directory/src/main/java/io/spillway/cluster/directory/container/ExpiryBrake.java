@@ -17,15 +17,16 @@ import io.spillway.cluster.directory.sqlite.Row;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much more may expire now, by everybody together. It keeps what expired together, a few hundred versions to a row, and what
- * waits for a person.
+ * Limits the share of a bucket that all policies together may expire. It records batches of a few hundred expired
+ * versions, and the policies that await an operator's approval.
  *
- * <p>Current objects are compared with the current ones alone: a million old versions must not hide that every object goes.
+ * <p>Current objects have their own limit, so that a million noncurrent versions cannot mask the expiry of every
+ * object.
  */
 final class ExpiryBrake {
-    /** Stands in the place of a rule's name. */
+    /** The pseudo rule name of divergent versions. */
     private static final String LEFT = "left behind";
-    /** Of a row of {@code expiry}. */
+    /** An SQL condition that matches the {@code expiry} rows of divergent versions. */
     static final String IS_LEFT = "policy='" + Section.SITE + "' AND rule IN ('" + LEFT + "','" + Section.LEFT_EARLIER
             + "')";
     private static final String EXPIRY = "SELECT id, time, until, policy, rule, current, old, bytes, crc FROM expiry ";
@@ -54,7 +55,7 @@ final class ExpiryBrake {
         currentLeft = (header.current + lately.current) * part / 100 - lately.current;
         oldLeft = (header.objects + before) * part / 100 - lately.old;
         long whole = header.bytes + lately.bytes;
-        // In whole numbers, so that 100 % is all, and without an overflow.
+        // Integer arithmetic keeps 100% exact, and this order avoids overflow.
         bytesLeft = whole / 100 * part + whole % 100 * part / 100 - lately.bytes;
     }
 
@@ -73,7 +74,7 @@ final class ExpiryBrake {
         bytes += version.size();
     }
 
-    /** Notes what was counted, under the id of the garbage note that ends it, and that the rest waits if some does. */
+    /** Stores the batch under its garbage note's ID, and engages the brake if versions were held back. */
     void store(long batch, boolean waits) {
         if (current + old > 0) {
             tx.file().updateChecked("INSERT INTO expiry VALUES (?,?,?,?,?,?,?,?,?)", batch,
@@ -87,7 +88,10 @@ final class ExpiryBrake {
 
     private record Sums(long current, long old, long bytes) {}
 
-    /** A clock that is set ahead makes nothing long ago: the garbage note knows how much time has passed since. */
+    /**
+     * Sums the recent expiries. The garbage note's elapsed time counts too, so that setting the clock ahead cannot age
+     * them out.
+     */
     private static Sums lately(Transaction tx, Duration kept) {
         return tx.file().one("SELECT coalesce(sum(current),0), coalesce(sum(old),0), coalesce(sum(bytes),0)"
                 + " FROM expiry e JOIN garbage g ON g.id=e.id WHERE (e.time>? OR g.ends>?) AND NOT (e." + IS_LEFT + ")",
@@ -96,7 +100,7 @@ final class ExpiryBrake {
                 tx.passed() + kept.minus(Expiry.BRAKED).toMillis()).orElseThrow();
     }
 
-    /** Notes versions that were set aside and have not expired; no brake counts them against a policy. */
+    /** Records a batch of divergent versions, which do not count against any policy. */
     static void note(Transaction tx, long batch, List<VersionRow> versions) {
         tx.file().updateChecked("INSERT INTO expiry VALUES (?,?,?,?,?,?,?,?,?)", batch,
                 tx.date().toEpochMilli(), tx.date().plus(Section.LEFT_BEHIND).toEpochMilli(), Section.SITE,
@@ -104,7 +108,7 @@ final class ExpiryBrake {
                 versions.stream().mapToLong(VersionRow::size).sum());
     }
 
-    /** One version of a batch is back. */
+    /** Subtracts one version from its batch's counts. */
     static void leave(Transaction tx, long id, boolean current, long bytes) {
         tx.file().one(EXPIRY + "WHERE id=?", Batch::read, id)
                 .ifPresent(batch -> new Batch(id, batch.time, batch.until, batch.policy, batch.rule,
@@ -112,14 +116,14 @@ final class ExpiryBrake {
                         .store(tx));
     }
 
-    /** Whatever is left behind from now on belongs to another choice between two sites than what is there. */
+    /** Marks all existing divergent versions as belonging to an earlier failover. */
     static void endChoice(Transaction tx) {
         tx.file().all(EXPIRY + "WHERE " + IS_LEFT, Batch::read)
                 .forEach(batch -> new Batch(batch.id, batch.time, batch.until, batch.policy, Section.LEFT_EARLIER,
                         batch.current, batch.old, batch.bytes).store(tx));
     }
 
-    /** What was set aside together. */
+    /** The counts of versions that were expired or set aside together. */
     private record Batch(long id, long time, long until, String policy, String rule, long current, long old,
             long bytes) {
         static Batch read(Row row) throws SQLException {
@@ -136,7 +140,7 @@ final class ExpiryBrake {
         }
     }
 
-    /** How many versions were set aside because another site was chosen. */
+    /** Counts the divergent versions that failovers have set aside. */
     static long countLeftBehind(Database file) {
         return file.one("SELECT coalesce(sum(old),0) FROM expiry WHERE " + IS_LEFT, row -> row.number(1)).orElse(0L);
     }
@@ -154,9 +158,9 @@ final class ExpiryBrake {
     }
 
     /**
-     * What the brake knows of a policy.
+     * The brake's state for one policy.
      *
-     * @param lifted until when a person lets everything go; null while it waits
+     * @param lifted until when an operator has released the brake; null while it is engaged
      */
     private record Stored(Held held, @Nullable Long lifted) {
         static Stored read(Row row) throws SQLException {

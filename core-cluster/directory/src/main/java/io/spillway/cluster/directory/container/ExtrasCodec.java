@@ -20,7 +20,10 @@ import io.spillway.cluster.directory.container.VersionTable.Extras;
 final class ExtrasCodec {
     /** No CBOR map begins with this byte. */
     private static final byte COMPACT = 1;
-    /** Stored by position, so a change needs a format level. Queries search for system headers, which stay verbatim. */
+    /**
+     * These strings are stored as their index, so changing the list needs a format level. System headers stay verbatim
+     * because queries search for them.
+     */
     private static final List<String> WORDS = List.of("content-type", "application/octet-stream",
             "application/x-directory", "text/plain", "mtime", "atime", "mode", "uid", "gid", "file-mtime", "file-atime",
             "file-permissions", "file-owner", "file-group", "link-target", "100644", "100755", "40755", "FULL_OBJECT",

@@ -18,7 +18,7 @@ import io.spillway.cluster.directory.container.VersionRow.Shelf;
  * an earlier version stays, so that it is listed as lost.
  */
 final class Fallback {
-    /** A version whose volumes did not come with a restore is kept for so long, since they may turn up. */
+    /** How long a version is retained if its volumes are missing at a restore, in case they return. */
     private static final long VOLUMES_MAY_RETURN = Duration.ofDays(30).toMillis();
     /** A delete this shortly before a write to its key counts as a part of the overwrite. */
     private static final long REPLACING = Duration.ofMinutes(10).toMillis();

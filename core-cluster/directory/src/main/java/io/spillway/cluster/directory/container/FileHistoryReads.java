@@ -22,7 +22,6 @@ import io.spillway.cluster.directory.sqlite.Database;
 
 /** The part of {@link FileReads} that is about the history. A file below level 25 has none, but may have versions. */
 abstract class FileHistoryReads implements HistoryReads {
-    /** Keys that one page of a listing looks at. */
     private static final int LISTED_AT_ONCE = 1000;
     private static final int SKIPPED_AT_ONCE = 50;
 

@@ -70,10 +70,9 @@ import io.spillway.policy.fact.Folder;
 
 /** The reads of one file; valid only inside the read transaction that {@link ContainerFile#read} opened. */
 final class FileReads extends FileHistoryReads implements ContainerReads {
-    /** By how much a small bucket's metadata may grow between two copies. */
+    /** The allowance for a small bucket's metadata growth between two backups. */
     private static final long COPY_GROWTH = 16 << 20;
 
-    /** Rows of one short read transaction. */
     private static final int SEARCHED_AT_ONCE = 5000;
 
     private final LoggedFile logged;
@@ -304,7 +303,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
         if (ContainerSchema.FORMAT.levelOf(this.file).isAtLeast(FormatLevel.V26)) {
             return file;
         }
-        // The file has the bytes of small objects too, and a copy has not, so the last copy tells more.
+        // Backups omit the file's inline objects, so the last backup gives a better estimate.
         return backups().stream().mapToLong(backup -> backup.object().length()).max().stream()
                 .map(last -> Math.min(file, last + last / 4 + COPY_GROWTH)).findFirst().orElse(file);
     }

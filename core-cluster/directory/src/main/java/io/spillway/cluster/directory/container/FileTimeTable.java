@@ -20,7 +20,7 @@ import io.spillway.cluster.directory.sqlite.RowWrite;
 final class FileTimeTable {
     /** The file time of version {@code v} in SQL; only where {@link #isComplete}. */
     static final String TIME = "coalesce((SELECT time FROM file_time WHERE version=v.version), v.created)";
-    /** Versions that one command indexes: some milliseconds, for which writers wait. */
+    /** One command indexes this many versions, which blocks writers for a few milliseconds. */
     private static final int PAGE = 500;
     private static final RowWrite REPLACE = RowWrite.into("REPLACE", "file_time", 3);
 
@@ -30,13 +30,13 @@ final class FileTimeTable {
         return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24) && position(file).isEmpty();
     }
 
-    /** The last key that was indexed, if older versions are still to be. */
+    /** Returns the last indexed key, or empty if the backfill is complete. */
     private static Optional<byte[]> position(Database file) {
         return file.one("SELECT position FROM fill WHERE name='file_time'",
                 row -> Objects.requireNonNullElse(row.bytesOrNull(1), new byte[0]));
     }
 
-    /** For a current version that is new, or has got other metadata. */
+    /** Indexes a current version that is new or has new metadata. */
     static void insert(Transaction tx, VersionRow version, Map<String, String> metadata) {
         if (tx.header().level.isAtLeast(FormatLevel.V24)) {
             FileTimes.mtime(metadata).map(Instant::toEpochMilli).filter(time -> time != version.created())
@@ -45,7 +45,7 @@ final class FileTimeTable {
         }
     }
 
-    /** For a version that has become current, whose metadata is stored already. */
+    /** Indexes a version that has become current, from its stored metadata. */
     static void insert(Transaction tx, VersionRow version) {
         if (version.value().attributes() != 0 && tx.header().level.isAtLeast(FormatLevel.V24)) {
             insert(tx, version, VersionTable.metadata(tx.file(), version));

@@ -10,24 +10,24 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One page of a walk in key order in which keys are folded at a delimiter. What a folded prefix covers is skipped by
- * asking the index for the first key behind it.
+ * Builds one page of a listing that groups keys into common prefixes at a delimiter. It skips the keys under a common
+ * prefix by an index seek.
  *
- * @param <T> a row
+ * @param <T> the row type
  */
 final class FoldedScan<T> {
-    /** Rows are asked for a few at a time, and more each time that none was folded. */
+    /** The fetch size starts small, and grows while no common prefix is found. */
     private static final int FIRST_FETCH = 4;
     private static final int LARGEST_FETCH = 256;
     /** No UTF-8 begins with this byte. */
     private static final byte[] BEHIND_ALL = {(byte) 0xff};
 
-    /** Rows of the index. */
+    /** Supplies rows in key order. */
     interface Source<T> {
         /** Rows with a key from {@code low} (inclusive), before {@code high}. */
         List<T> from(byte[] low, byte[] high, int limit);
 
-        /** Rows behind this one, before {@code high}. */
+        /** Returns the rows after this one and before {@code high}. */
         List<T> behind(T row, byte[] high, int limit);
     }
 
@@ -48,7 +48,6 @@ final class FoldedScan<T> {
         this.delimiter = Ids.utf8(delimiter);
     }
 
-    /** Rows of the page. */
     List<T> rows() {
         return rows;
     }
@@ -66,12 +65,12 @@ final class FoldedScan<T> {
         return Optional.ofNullable(lastRow);
     }
 
-    /** The page's last entry, if it is a folded prefix. */
+    /** Returns the page's last entry if it is a common prefix. */
     Optional<String> lastPrefix() {
         return Optional.ofNullable(lastPrefix);
     }
 
-    /** Whether this is a prefix that the walk would fold; a page that begins behind it begins behind all of it. */
+    /** Returns whether a marker is a common prefix. The next page then starts after all keys under it. */
     boolean isFolded(byte[] after) {
         return Arrays.mismatch(prefix, after) == prefix.length
                 && fold(after).filter(folded -> Arrays.equals(folded, after)).isPresent();
@@ -120,12 +119,12 @@ final class FoldedScan<T> {
         }
     }
 
-    /** Where a page begins. */
+    /** Fetches the first rows of a page. */
     interface First<T> {
         List<T> rows(Source<T> source, byte[] high, int limit);
     }
 
-    /** The prefix that this key is folded into: up to the first delimiter behind the prefix asked for. */
+    /** Returns a key's common prefix, which ends at the first delimiter after the requested prefix. */
     private Optional<byte[]> fold(byte[] bytes) {
         if (delimiter.length == 0) {
             return Optional.empty();

@@ -14,16 +14,16 @@ import io.spillway.cluster.directory.sqlite.Row;
 import io.spillway.policy.fact.Folder;
 import org.jspecify.annotations.Nullable;
 
-/** Finds folders and adds up their current versions, in steps that are each short for the file. Nothing is stored for a folder. */
+/** Finds folders and totals their current versions, in short read transactions. Nothing is stored for a folder. */
 public final class FolderScan {
-    /** Rows that one step adds up, a few milliseconds. */
+    /** Totalling this many rows takes a few milliseconds. */
     private static final int ROWS = 10_000;
-    /** Keys that one step reads, which takes as long. */
+    /** Reading this many keys takes a few milliseconds. */
     private static final int KEYS = 500;
     /** The first rows of a folder, which often show that it is in use. */
     private static final int SAMPLE = 16;
 
-    /** A folder, or a part of one. */
+    /** The totals of a folder, or of part of one. */
     public record Sum(Folder folder, long objects) {
         public Sum plus(Sum more) {
             return new Sum(folder.plus(more.folder), objects + more.objects);
@@ -38,17 +38,25 @@ public final class FolderScan {
      */
     public record Sums(List<Sum> parts, int finished, Optional<String> resume) {}
 
-    /** @param resume where the search goes on; empty at the end */
+    /**
+     * The folders that one step found.
+     *
+     * @param resume the key at which the search continues; empty at the end
+     */
     public record Prefixes(List<String> found, Optional<String> resume) {}
 
     private FolderScan() {}
 
-    /** The least text that is behind all keys of a folder: {@code 0} follows the slash. */
+    /** Returns the smallest string after all keys of a folder: {@code 0} follows the slash. */
     public static String behind(String prefix) {
         return prefix.substring(0, prefix.length() - 1) + '0';
     }
 
-    /** @param from where the first prefix begins or goes on */
+    /**
+     * Totals folders for one step.
+     *
+     * @param from the key at which the first prefix starts or resumes
+     */
     static Sums sum(Database file, List<String> prefixes, Folder.Query query, String from) {
         String sql = sql(query.figures());
         List<Sum> parts = new ArrayList<>();

@@ -36,7 +36,7 @@ final class FormerTable {
         return VersionRow.read(row, FormerTable::rest);
     }
 
-    /** The last columns say again what the value says, for the indexes. */
+    /** Reads the last columns, which duplicate parts of the value for the indexes. */
     private static Shelf rest(Row row) throws SQLException {
         row.number(9);
         row.number(10);
@@ -65,7 +65,7 @@ final class FormerTable {
                 : file.one(select + "WHERE v.version=? AND v.key=?", reader, Ids.raw(version), key.utf8());
     }
 
-    /** The latest one of a key. */
+    /** Returns a key's newest noncurrent version or delete marker. */
     static Optional<VersionRow> latest(Database file, ObjectKey key) {
         return older(file, key.utf8(), Long.MAX_VALUE, 1).stream().findFirst();
     }
@@ -76,33 +76,37 @@ final class FormerTable {
         return latest.size() == 1 ? Optional.of(latest.getFirst()).filter(VersionRow::isMarker) : Optional.empty();
     }
 
-    /** Those of a key with a lower stamp, latest first. */
+    /** Lists a key's rows with a lower stamp, newest first. */
     static List<VersionRow> older(Database file, byte[] key, long stamp, int limit) {
         return file.all(NARROW + "WHERE v.key=? AND v.stamp<? ORDER BY v.stamp DESC LIMIT ?", FormerTable::read, key,
                 stamp, limit);
     }
 
-    /** Those with a key from {@code low} on and before {@code high}; of each key the latest first. */
+    /** Lists rows with keys from {@code low}, inclusive, to {@code high}, exclusive, by key and then newest first. */
     static List<VersionRow> range(Database file, byte[] low, byte[] high, int limit) {
         return file.all(NARROW + "WHERE v.key>=? AND v.key<? ORDER BY v.key, v.stamp DESC LIMIT ?", FormerTable::read,
                 low, high, limit);
     }
 
-    /** Those behind an id, in the order of ids, which is about that of their time. */
+    /** Lists rows after an ID, in ID order, which is roughly chronological. */
     static List<VersionRow> behind(Database file, byte[] version, int limit) {
         return file.all(NARROW + "INDEXED BY former_version WHERE v.version>? ORDER BY v.version LIMIT ?",
                 FormerTable::read, version, limit);
     }
 
     /**
-     * Makes room for what is about to become the latest of its key: what that takes the place of goes, and the current version
-     * stays behind it if it did not go.
+     * Prepares a key for a new version. The overwritten version is removed, and a surviving current version becomes
+     * noncurrent.
      */
     static void makeWay(Transaction tx, ObjectKey key, Optional<VersionRow> current, Graces graces) {
         makeWay(tx, key, current, gone -> HistoryBatches.replace(tx, gone, graces));
     }
 
-    /** @param away does away with what is replaced */
+    /**
+     * Prepares a key for a new version.
+     *
+     * @param away disposes of the overwritten version
+     */
     static void makeWay(Transaction tx, ObjectKey key, Optional<VersionRow> current, Consumer<VersionRow> away) {
         Optional<VersionRow> replaced = switch (tx.header().versioning) {
             case OFF -> current;
@@ -116,14 +120,14 @@ final class FormerTable {
         }
     }
 
-    /** After the latest of a key has gone, the one before it counts; it is current unless it is a marker. */
+    /** Makes a key's newest remaining version current, unless it is a delete marker. */
     static void bringBack(Transaction tx, ObjectKey key) {
         latest(tx.file(), key).filter(latest -> !latest.isMarker())
-                // Policies have not seen it for a while.
+                // Mark the version as touched, so that policies evaluate it again.
                 .ifPresent(latest -> move(tx, latest.touched(tx)));
     }
 
-    /** Between the current versions and these. */
+    /** Makes a current version noncurrent, or a noncurrent version current. */
     static void move(Transaction tx, VersionRow row) {
         row.delete(tx);
         row.on(row.current() ? Shelf.FORMER : Shelf.CURRENT).insert(tx);

@@ -26,9 +26,12 @@ import io.spillway.cluster.directory.sqlite.Row;
 import io.spillway.cluster.directory.sqlite.RowWrite;
 import org.jspecify.annotations.Nullable;
 
-/** Notes of bytes that are garbage, or may become it: written before anything can be lost sight of. */
+/**
+ * Garbage notes, which record data that is or may become unreferenced. A note is written before the data could be
+ * orphaned.
+ */
 final class GarbageTable {
-    /** Milliseconds by which a collector's clock may be ahead of the log's, with much to spare. */
+    /** A generous bound on how far a collector's clock may be ahead of log time. */
     private static final long COLLECTOR_AHEAD = 60_000;
     private static final String SELECT = "SELECT id, due, ends, write, pack, position, note, crc FROM garbage ";
 
@@ -37,12 +40,12 @@ final class GarbageTable {
 
     private GarbageTable() {}
 
-    /** They are due at once; the collector waits for those who still read them. */
+    /** Records chunk files as garbage. They are due immediately, but the collector waits for their readers. */
     static void noteChunks(Transaction tx, List<ChunkReplica> replicas, byte[] write) {
         insert(tx, new GarbageNote.LocalChunks(next(tx), tx.instant(), replicas), write, null);
     }
 
-    /** Of versions that expire together. Answers the note's id. */
+    /** Creates the garbage note of a batch of expired versions, and returns its ID. */
     static long noteExpired(Transaction tx, long due) {
         long id = next(tx);
         insert(tx, new GarbageNote.ExpiredVersions(id, Instant.ofEpochMilli(due)), null, null);
@@ -50,8 +53,8 @@ final class GarbageTable {
     }
 
     /**
-     * Chunk files that go together. Small ones share a note, so that a pack's thousands do not take one each; but whoever
-     * still reads one of them holds back no more than a few megabytes.
+     * Groups small chunk files into shared garbage notes. The size limit means that a reader of one file delays the
+     * collection of only a few megabytes.
      */
     static final class Released {
         private static final int FILES = 64;
@@ -70,7 +73,7 @@ final class GarbageTable {
             bytes += length;
         }
 
-        /** Notes what there is; nothing may be left when the command ends. */
+        /** Writes the pending note. It must be called before the command ends. */
         void note(Transaction tx) {
             if (!replicas.isEmpty()) {
                 noteChunks(tx, replicas, writes.toByteArray());
@@ -81,18 +84,18 @@ final class GarbageTable {
         }
     }
 
-    /** Of an object that nobody else needs: a backup, or a copy that is elsewhere now. */
+    /** Records an unshared remote object as garbage, such as a backup or a mirror that has moved. */
     static void noteAlone(Transaction tx, RemoteObject object, long due) {
         insert(tx, new GarbageNote.RemoteBytes(next(tx), Instant.ofEpochMilli(due), object, Optional.empty(),
                 Optional.empty()), null, null);
     }
 
-    /** Of a version that is about to point to its pack no more; others may. */
+    /** Records a version's share of its pack as garbage. Other versions may still use the pack. */
     static void noteShare(Transaction tx, byte[] version, Optional<GarbageNote.WayBack> wayBack, long due) {
         noteShare(tx, MetachunkTable.pack(tx.file(), version), MetachunkTable.share(tx.file(), version), wayBack, due);
     }
 
-    /** The same of several. */
+    /** Records several versions' share of a pack as garbage. */
     static void noteShare(Transaction tx, long pack, PackTable.Share leaving, Optional<GarbageNote.WayBack> wayBack,
             long due) {
         RemoteObject remote = PackTable.leave(tx, pack, leaving);
@@ -112,24 +115,21 @@ final class GarbageTable {
         }
     }
 
-    /** Of versions that have come to stand in another target for good. */
+    /** Records the previous location of versions that have moved to another target as garbage. */
     static void noteFormer(Transaction tx, long pack, long versions, long due) {
         RemoteObject remote = PackTable.join(tx, pack, versions);
         insert(tx, new GarbageNote.RemoteBytes(next(tx), Instant.ofEpochMilli(due), remote, Optional.empty(),
                 Optional.empty()), null, pack);
     }
 
-    /** Of a pack whose dead bytes are to go. Answers the note's id. */
+    /** Schedules the reclamation of a pack's dead bytes, and returns the note's ID. */
     static long noteDead(Transaction tx, RemoteObject pack, Instant due) {
         long id = next(tx);
         insert(tx, new GarbageNote.DeadBytes(id, due, pack, Optional.empty()), null, null);
         return id;
     }
 
-    /**
-     * Says of a key, before its first byte is sent, that what may stand there is garbage unless a commit takes it. Answers
-     * the note's id.
-     */
+    /** Records a remote key as garbage before its upload, until a commit cancels the note. Returns the note's ID. */
     static long expect(Transaction tx, ExpectPack command) {
         long id = next(tx);
         insert(tx, new GarbageNote.RemoteAttempt(id, command.due(), command.target(), command.fingerprint(),
@@ -138,24 +138,27 @@ final class GarbageTable {
         return id;
     }
 
-    /** Copies that a repair makes; no write has them, or they would count as its own. */
+    /**
+     * Records a repair's new replicas as garbage until it commits. The note names no write, so that no write's
+     * reference count changes.
+     */
     static long expect(Transaction tx, ExpectCopies command) {
         long id = next(tx);
         insert(tx, new GarbageNote.LocalChunks(id, command.due(), command.copies()), NO_WRITE, null);
         return id;
     }
 
-    /** Copies that a repair has replaced, whose volume may come back, and those that it has made in vain. */
+    /** Records as garbage the replicas that a repair replaced, whose volume may return, or wrote without using. */
     static void noteUnused(Transaction tx, List<ChunkReplica> copies) {
         insert(tx, new GarbageNote.LocalChunks(next(tx), tx.instant(), copies), NO_WRITE, null);
     }
 
-    /** The note of a pack that came to stand in time. Once it is due, the collector may have removed the pack. */
+    /** Finds the note of an uploaded pack if it is not yet due. After that, the collector may have deleted the pack. */
     static Optional<GarbageNote> expected(Transaction tx, long id, String remoteKey) {
         return find(tx.file(), id).map(stored -> Cbor.decode(stored.note, GarbageNote.class))
                 .filter(note -> note instanceof GarbageNote.RemoteAttempt attempt
                         && attempt.remoteKey().equals(remoteKey) && attempt.due().isAfter(tx.instant())
-                        // The collector has not been there.
+                        // The collector has not processed the note.
                         && attempt.absentSince().isEmpty() && attempt.refusal().isEmpty());
     }
 
@@ -201,7 +204,9 @@ final class GarbageTable {
         tx.header().garbageNotes -= tx.file().update("DELETE FROM garbage WHERE id=?", id);
     }
 
-    /** Settles the notes whose bytes others need still, and answers the rest: nobody does, so they are to be removed. */
+    /**
+     * Settles the notes whose packs are still referenced, and returns the others, whose remote objects can be deleted.
+     */
     static Outcome giveUpShares(Transaction tx, GiveUpShares command) {
         List<Long> last = new ArrayList<>();
         for (long id : command.notes()) {
@@ -219,8 +224,8 @@ final class GarbageTable {
     }
 
     /**
-     * Has a note say what its remote object is called now. Answers whether it said anything else: whoever has read it
-     * before would remove a copy that is not where it was.
+     * Updates a note to its remote object's current location. Returns whether it changed, in which case an earlier
+     * reader of the note would delete at the wrong location.
      */
     static boolean rename(Transaction tx, long id, RemoteObject object) {
         Optional<GarbageNote> renamed = find(tx.file(), id)
@@ -242,12 +247,12 @@ final class GarbageTable {
         return new Outcome.Done();
     }
 
-    /** Gives a note a later time. */
+    /** Postpones a note to its new due time. */
     static void postpone(Transaction tx, GarbageNote note) {
         store(tx, note, _ -> note.due().toEpochMilli() - tx.lag());
     }
 
-    /** Lets a note that was to stay for a time go at once. */
+    /** Ends a note's grace period immediately. */
     static void end(Transaction tx, GarbageNote note) {
         store(tx, note, _ -> tx.passed());
     }
@@ -266,14 +271,14 @@ final class GarbageTable {
     }
 
     /**
-     * Those of remote bytes. Another site may point there too, so each waits until that one has carried out the change that it was
-     * written with. Only notes of chunks have a write.
+     * Lists the due notes of remote data, which have no write. The peer site may reference that data, so each note
+     * waits until the peer has applied its change.
      */
     static List<GarbageNote> remoteDue(Database file, long now, long passed, Optional<GarbageNote> after, int limit) {
         return due(file, "AND write IS NULL AND position<" + CarriedTable.end(file, passed), now, passed, after, limit);
     }
 
-    /** The remote bytes that a note stands for are wanted. */
+    /** Deletes a note without deleting the data that it names. */
     static void forget(Transaction tx, long note) {
         tx.header().garbageNotes -= tx.file().update("DELETE FROM garbage WHERE id=?", note);
     }
@@ -286,13 +291,13 @@ final class GarbageTable {
         return find(file, note).isPresent();
     }
 
-    /** What a repair expects; empty once the collector may remove it, on whatever node. */
+    /** Returns the replicas that a repair has announced, or empty once any node's collector may delete them. */
     static Optional<List<ChunkReplica>> copies(Transaction tx, long note) {
         return find(tx.file(), note).filter(stored -> stored.ends - COLLECTOR_AHEAD > tx.passed())
                 .map(stored -> ((GarbageNote.LocalChunks) Cbor.decode(stored.note, GarbageNote.class)).replicas());
     }
 
-    /** The pack whose share a note keeps. */
+    /** Returns the ID of the pack that a note references. */
     static long pack(Database file, GarbageNote note) {
         return find(file, note.id()).map(Stored::pack)
                 .orElseThrow(() -> new IllegalStateException("note " + note.id() + " keeps no share of a pack"));
@@ -310,7 +315,7 @@ final class GarbageTable {
                 after.map(GarbageNote::id).orElse(0L), limit));
     }
 
-    /** By id, whether due or not. */
+    /** Lists notes in ID order, whether due or not. */
     static List<GarbageNote> all(Database file, long after, int limit) {
         return notes(file.all(SELECT + "WHERE id>? ORDER BY id LIMIT ?", GarbageTable::read, after, limit));
     }
@@ -330,9 +335,11 @@ final class GarbageTable {
     }
 
     /**
-     * @param ends when so much time will have passed as the note was to stay
-     * @param write whose chunk files these are; several stand one behind the other
-     * @param position of the last change before the one that the note was written with
+     * A row of the garbage table.
+     *
+     * @param ends the end of the grace period, in time that has certainly passed
+     * @param write the concatenated IDs of the writes that own the chunk files
+     * @param position the last change before the note was written
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared, and the arrays never leave this class
     private record Stored(long ends, byte @Nullable [] write, @Nullable Long pack, long position, byte[] note) {}

@@ -65,7 +65,7 @@ public record HandoffState(long move, Step step) {
                 return;
             }
         } catch (DamagedFileException _) {
-            // The first request reports it.
+            // The first request to the bucket reports the damage.
             return;
         }
         Database.deleteWithCompanions(path);

@@ -20,41 +20,41 @@ import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import org.jspecify.annotations.Nullable;
 
-/** The file's one row about itself. A transaction loads it, changes it, and stores it at its end. */
+/** The header row of a container's file. A transaction loads it, changes it, and stores it before committing. */
 final class Header {
     enum State {
         OPEN,
-        /** Another site writes, and this one takes its changes over. */
+        /** The container is a site replica. */
         FOLLOWING, CLOSED, DROPPED
     }
 
     final ContainerRef ref;
     final AccountName account;
     final ContainerName name;
-    /** Whose shape the file has; kept by SQLite's user_version, not in the row. */
+    /** The file's format level, which is stored in SQLite's user_version. */
     FormatLevel level = FormatLevel.BASE;
     LogPosition applied;
     /** The latest time of an operation, in milliseconds. */
     long time;
     State state;
     Versioning versioning = Versioning.OFF;
-    /** How objects are locked; null if they are not. */
+    /** The Object Lock configuration, or null if Object Lock is disabled. */
     ObjectLock.@Nullable Settings locking;
-    /** Versions and delete markers. */
+    /** The number of all versions and delete markers. */
     long objects;
-    /** Current versions. */
+    /** The number of current versions. */
     long current;
     long bytes;
-    /** Of current versions. */
+    /** The total size of the current versions. */
     long currentBytes;
     long lastChange;
-    /** Up to which change the namespace has counted what is here. */
+    /** The last change that the namespace's usage count includes. */
     long counted;
-    /** Of the change log, and those that it had to drop. */
+    /** The numbers of active and dropped followers of the change log. */
     long followers;
     long dropped;
     long openUploads;
-    /** Of all parts of open uploads. */
+    /** The total size of the parts of open uploads. */
     long partBytes;
     long openIntents;
     long garbageNotes;
@@ -62,14 +62,14 @@ final class Header {
     long lastBody;
     long backupSequence;
     byte @Nullable [] backup;
-    /** What the container may hold; null for any number. */
+    /** The container's quotas; null means unlimited. */
     @Nullable
     Long mostObjects;
     @Nullable
     Long mostBytes;
     /** Whether an operation of this transaction has replaced the lifecycle configuration, which others keep in memory. */
     boolean newLifecycle;
-    /** Loaded when it is first needed. */
+    /** The protection settings, loaded on first use. */
     @Nullable
     ProtectionRow protection;
     /** Whether this transaction has touched a settings document. */
@@ -116,7 +116,7 @@ final class Header {
                           current_bytes, counted, followers, dropped, backup, most_objects, most_bytes, locking, crc
                         FROM container""",
                         Header::read)
-                .orElseThrow(() -> new DamagedFileException(file.file() + " has lost the row about itself"));
+                .orElseThrow(() -> new DamagedFileException(file.file() + " has no header row"));
         header.level = ContainerSchema.FORMAT.levelOf(file);
         return header;
     }
@@ -165,7 +165,7 @@ final class Header {
         return header;
     }
 
-    /** The default retention, as {@code GOVERNANCE P30D}; nothing if there is none. */
+    /** Formats the default retention, such as {@code GOVERNANCE P30D}, or returns an empty string. */
     private static String text(ObjectLock.Settings locking) {
         return locking.retention().map(retention -> retention.mode() + " " + retention.period()).orElse("");
     }
@@ -189,7 +189,7 @@ final class Header {
                 values());
     }
 
-    /** Whether it is listed and read. */
+    /** Returns whether the container is neither closed nor dropped. */
     boolean isInUse() {
         return state == State.OPEN || state == State.FOLLOWING;
     }
@@ -228,7 +228,7 @@ final class Header {
         }
     }
 
-    /** Adds to the figures, and has the namespace count anew. */
+    /** Corrects the usage, and marks the container for another count by the namespace. */
     void correct(Usage missing) {
         current += missing.objects();
         currentBytes += missing.bytes();
@@ -242,7 +242,7 @@ final class Header {
         return bytes + partBytes;
     }
 
-    /** What a refused operation may have counted; taken before it and given back after it. */
+    /** Captures the counters before an operation, so that they can be restored if it is refused. */
     Counts counts() {
         return new Counts(state, objects, current, bytes, currentBytes, lastChange, openUploads, partBytes, openIntents,
                 garbageNotes,

@@ -35,9 +35,9 @@ import io.spillway.cluster.directory.sqlite.RowWrite;
 final class HeldTable {
     /** Marks the index as incomplete; {@code %s} is the schema. */
     static final String NEEDS_FILL = "REPLACE INTO %s.fill SELECT 'held', x'' WHERE EXISTS (SELECT 1 FROM main.metachunk)";
-    /** Metachunks that one command indexes: some milliseconds, for which writers wait. */
+    /** One command indexes this many metachunks, which blocks writers for a few milliseconds. */
     private static final int PAGE = 250;
-    /** Two ids and six small numbers; the policy's name follows. */
+    /** A key has two UUIDs and six one-byte numbers, followed by the policy's name. */
     private static final int KEY_BYTES = 38;
     private static final HexFormat HEX = HexFormat.of();
     private static final RowWrite INSERT = RowWrite.into("INSERT OR IGNORE", "held", 3);
@@ -208,7 +208,7 @@ final class HeldTable {
                 .flatMap(at -> MetachunkTable.copies(file, at.owner, at.index - 1, 1).stream()).toList();
     }
 
-    /** The last metachunk that was indexed, if older ones are still to be: its index, then its owner. */
+    /** Returns the index and owner of the last indexed metachunk, or empty if the backfill is complete. */
     private static Optional<ByteBuffer> fillPosition(Database file) {
         return file.one("SELECT position FROM fill WHERE name='held'",
                 row -> ByteBuffer.wrap(Objects.requireNonNullElse(row.bytesOrNull(1), new byte[0])));

@@ -95,7 +95,7 @@ final class HistoryActivity {
     static Outcome settleWave(Transaction tx) {
         long time = Math.max(tx.commitTime(), HistoryLog.lastTime(tx.file()));
         WAVES.put(tx, 0, new History.Waves(Optional.empty(), Instant.ofEpochMilli(time)));
-        // A suffix closes the rows of this minute, so that an attack that goes on starts new ones.
+        // A suffix closes this minute's rows, so that a continuing attack is counted in new rows.
         tx.file().update("""
                 UPDATE OR IGNORE history_activity SET origin=origin || char(10) || first
                 WHERE minute>=? AND instr(origin, char(10))=0""", time / MINUTE);

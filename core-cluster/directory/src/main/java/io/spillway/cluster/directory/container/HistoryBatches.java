@@ -20,30 +20,31 @@ import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
 /**
- * Versions that clients have overwritten or deleted. They stand in {@link ExpiredTable}, in batches that one garbage note ends. Unlike
- * the batches of rules, these have no row in {@code expiry}, so that no brake counts them and no undelete lists them.
+ * Versions that clients have overwritten or deleted. They are stored in {@link ExpiredTable}, in batches with one
+ * garbage note each. Unlike batches expired by rules, they have no row in {@code expiry}, so the expiry brake and
+ * undelete ignore them.
  */
 final class HistoryBatches {
     static final String SCHEMA = """
             CREATE TABLE history_batch (
               id INTEGER PRIMARY KEY, opened INTEGER NOT NULL, last INTEGER NOT NULL, until INTEGER NOT NULL,
               versions INTEGER NOT NULL, bytes INTEGER NOT NULL, released INTEGER NOT NULL, crc INTEGER NOT NULL) STRICT""";
-    /** For how long a batch outlives its time while the writes that replaced it have not reached the target. */
+    /** The longest that a batch outlives its retention while the writes that replaced it lack a protection copy. */
     static final long MAX_DELAY = Duration.ofDays(7).toMillis();
-    /** One command removes a batch, in some tens of milliseconds. */
+    /** One command deletes a batch of this size in some tens of milliseconds. */
     private static final int MAX_VERSIONS = 256;
     private static final long OPEN_FOR = Duration.ofMinutes(1).toMillis();
     private static final long RETRY = Duration.ofMinutes(10).toMillis();
     private static final int PURGED_AT_ONCE = 500;
-    /** The time up to which a purge of the primary site has yet to end batches here. */
+    /** The cut-off time of a replicated purge that is still in progress at this site. */
     private static final HistoryNotes<Long> PURGING = new HistoryNotes<>("purging", Long.class);
 
     private HistoryBatches() {}
 
-    /** Where a batch's bytes are; stored by position in the column {@code released}. */
+    /** The location of a batch's data, stored by ordinal in the column {@code released}. */
     private enum Place {
         LOCAL, RELEASED,
-        /** Their volumes did not come with a restore. Their rows have yet to be released. */
+        /** The batch's volumes were missing at a restore, and its rows have yet to be released. */
         LEFT_BEHIND
     }
 
@@ -78,7 +79,7 @@ final class HistoryBatches {
                 : Optional.empty();
     }
 
-    /** Sets a version aside if the bucket has a history; otherwise removes it for good. */
+    /** Moves a version into the history or, if the bucket has none, deletes it permanently. */
     static void retire(Transaction tx, VersionRow version, Graces graces) {
         if (ProtectionRow.logs(tx)) {
             setAside(tx, version, 0);
@@ -87,13 +88,17 @@ final class HistoryBatches {
         }
     }
 
-    /** The same with a version whose place another one takes. */
+    /** Logs that a version was overwritten, and retires it. */
     static void replace(Transaction tx, VersionRow version, Graces graces) {
         HistoryLog.replaced(tx, version);
         retire(tx, version, graces);
     }
 
-    /** @param atLeast milliseconds for which it is kept, even if the history is shorter */
+    /**
+     * Moves a version into the history.
+     *
+     * @param atLeast the minimum retention in milliseconds, even if the history is shorter
+     */
     static void setAside(Transaction tx, VersionRow version, long atLeast) {
         setAside(tx, version, atLeast, tx.commitTime());
     }
@@ -115,14 +120,14 @@ final class HistoryBatches {
         version.on(new Shelf.Expired(batch.id, Shelf.Kind.VERSION)).insert(tx);
     }
 
-    /** A version has left its batch before its time. */
+    /** Subtracts a version that was restored from its batch's totals. */
     static void leave(Transaction tx, long id, long size) {
         find(tx, id).ifPresent(batch -> batch.plus(0, -1, size).store(tx));
     }
 
     /**
-     * Decides over a batch whose note is due. It stays if the history has become longer, or if a restore would fall back to its versions.
-     * A rule's batch becomes one of the history if that is longer than the undelete.
+     * Returns whether a due batch is retained, because the history was lengthened or a restore would fall back to its
+     * versions. A rule's batch joins the history if that is longer than the undelete period.
      */
     static boolean stays(Transaction tx, long id) {
         ProtectionRow protection = ProtectionRow.of(tx);
@@ -143,7 +148,8 @@ final class HistoryBatches {
             return true;
         }
         tx.file().update("DELETE FROM history_batch WHERE id=?", id);
-        // What a rollback has set aside outlives a short history. Its undo stays in reach, for the keys that have not changed since.
+        // Versions set aside by a rollback outlive a short history, so the rollback can still be undone for unchanged
+        // keys.
         if (isAwaited || tx.file().one("SELECT 1 FROM history_batch WHERE id<? AND until>? LIMIT 1", _ -> true, id,
                 Math.max(batch.until, tx.now()) + RETRY).isEmpty()) {
             protection.since(batch.last).store(tx);
@@ -240,7 +246,10 @@ final class HistoryBatches {
         return new Outcome.Done();
     }
 
-    /** After a restore. This only serves the totals, so a batch's largest version stands for all of it. */
+    /**
+     * Marks the batches whose volumes are missing after a restore. This affects only totals, so only a batch's largest
+     * version is checked.
+     */
     static void noteLeftBehind(Transaction tx, VolumesAtHand volumes) {
         for (Batch batch : tx.file().all("SELECT * FROM history_batch WHERE released=0", Batch::read)) {
             if (tx.file()

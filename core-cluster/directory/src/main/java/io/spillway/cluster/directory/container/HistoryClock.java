@@ -16,15 +16,15 @@ import io.spillway.cluster.directory.sqlite.Database;
  * that time lags behind the events is noted whenever the lag changes.
  */
 final class HistoryClock {
-    /** Synchronised clocks differ by less. After a smaller step back, events repeat the last time instead. */
+    /** Synchronised clocks differ by less than this. After a smaller step back, events repeat the last timestamp. */
     private static final long TOLERANCE = 2000;
-    /** A lag that is being made up changes by this much in a second, so there is one note a second at most. */
+    /** A shrinking lag changes by this many milliseconds per second, so at most one note is written per second. */
     private static final long LAG_PRECISION = 100;
-    /** The certain time gains a tenth on a fast clock, so a lag is gone after ten times its length. */
+    /** The time that has certainly passed gains 10% on a fast clock, so a lag disappears after ten times its length. */
     private static final int CATCH_UP = 10;
     /** A clock that stays behind extends its fault by this much at a time, and not with each write. */
     private static final long EXTENSION = 60_000;
-    /** Each section to another site carries all of them. */
+    /** The list is bounded because every replication section carries all faults. */
     private static final int MAX_FAULTS = 32;
     private static final int PAGE = 500;
 
@@ -143,7 +143,7 @@ final class HistoryClock {
         }
     }
 
-    /** Forgets the lags of the events before this number. */
+    /** Deletes the recorded lags of the events before this sequence number. */
     static void trim(Transaction tx, long seq) {
         if (HistoryNotes.exist(tx)) {
             LAGS.trim(tx, seq, 1);

@@ -22,7 +22,7 @@ import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import org.jspecify.annotations.Nullable;
 
-/** The log of what happened to each key, from which {@link KeyAsOf} tells what it held at a moment. */
+/** The log of each key's changes, from which {@link KeyAsOf} reconstructs the key's state at a point in time. */
 final class HistoryLog {
     static final List<String> SCHEMA = List.of(
             """
@@ -36,19 +36,25 @@ final class HistoryLog {
                     CREATE TABLE history_activity (
                       minute INTEGER NOT NULL, origin TEXT NOT NULL, first INTEGER NOT NULL, overwrites INTEGER NOT NULL,
                       deletes INTEGER NOT NULL, PRIMARY KEY (minute, origin)) STRICT, WITHOUT ROWID""");
-    /** Who makes the changes of a rollback. They are logged even while the history is off, so that it can be undone. */
+    /**
+     * The origin of a rollback's changes. They are logged even while history is off, so that the rollback can be
+     * undone.
+     */
     static final Origin ROLLBACK = new Origin(History.ROLLBACK, Origin.Way.RULE);
 
-    /** More than a second of writes adds. */
+    /** This exceeds the number of events that a second of writes adds. */
     private static final long TRIMMED_AT_ONCE = 20_000;
-    /** More than lie between the two halves of a rename, which one command logs. */
+    /** An upper bound on the events between the two halves of a rename, which one command logs. */
     private static final long EVENTS_OF_A_RENAME = 10_000;
-    /** Waves are judged by the days before, even if the history is shorter. */
+    /**
+     * Wave detection compares with the preceding days, so activity is retained this long even if the history is
+     * shorter.
+     */
     private static final long MIN_ACTIVITY = Duration.ofDays(8).toMillis();
 
     private HistoryLog() {}
 
-    /** Stored by position. */
+    /** The kind of an event, stored by ordinal. */
     enum Kind {
         ADDED, REMOVED, EDITED
     }
@@ -95,7 +101,7 @@ final class HistoryLog {
         return ProtectionRow.logs(tx) || (tx.header().level.isAtLeast(FormatLevel.V25) && isRollback(tx));
     }
 
-    /** Called for each change of a version. */
+    /** Logs a change of a version, and counts it for wave detection. */
     static void changed(Transaction tx, Change.Kind kind, VersionRow row, boolean replaces) {
         if (!logs(tx)) {
             return;
@@ -115,7 +121,7 @@ final class HistoryLog {
             }
             case DELETE -> {
                 append(tx, row, Kind.REMOVED, null);
-                // Half of a rename, by which ransomware marks its files too.
+                // A rename counts as an overwrite, because ransomware also renames files.
                 boolean renames = tx.origin().way() == Origin.Way.COPY;
                 count(tx, renames ? 1 : 0, renames || row.isMarker() ? 0 : 1);
             }
@@ -128,7 +134,7 @@ final class HistoryLog {
         }
     }
 
-    /** A version has lost its place to another, which no change of its own says. */
+    /** Logs the removal of an overwritten version, which has no change of its own. */
     static void replaced(Transaction tx, VersionRow row) {
         if (logs(tx)) {
             append(tx, row, Kind.REMOVED, null);

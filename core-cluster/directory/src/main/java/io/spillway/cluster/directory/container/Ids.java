@@ -11,9 +11,9 @@ import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.directory.WriteId;
 
-/** Ids and keys as the columns keep them. */
+/** Converts IDs and keys to and from their column values. */
 final class Ids {
-    /** Of an id. */
+    /** The length of a raw ID. */
     static final int BYTES = 16;
 
     private static final HexFormat HEX = HexFormat.of();
@@ -56,12 +56,12 @@ final class Ids {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The first byte string behind this one. */
+    /** Returns the smallest byte string greater than this one. */
     static byte[] next(byte[] bytes) {
         return Arrays.copyOf(bytes, bytes.length + 1);
     }
 
-    /** The first byte string behind everything that begins with {@code prefix}; empty if nothing is behind. */
+    /** Returns the smallest byte string greater than all that begin with {@code prefix}, if there is one. */
     static Optional<byte[]> behind(byte[] prefix) {
         for (int last = prefix.length - 1; last >= 0; last--) {
             if (prefix[last] != (byte) 0xff) {

@@ -90,7 +90,7 @@ public final class InlineBodies {
         });
     }
 
-    /** Empties every body that does not belong to a version which is free to leave. Needs room for a second file. */
+    /** Empties the bodies of all versions that may not leave the site. It needs free space for a second file. */
     public static void withhold(Path backup, InlineObjects.Unheld rule) throws IOException {
         Path clean = backup.resolveSibling(backup.getFileName() + ".clean");
         Database.deleteWithCompanions(clean);

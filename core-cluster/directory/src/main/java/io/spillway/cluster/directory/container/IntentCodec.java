@@ -25,11 +25,10 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.command.Cbor;
 
 /**
- * The bodies of intents and cohorts: values without names, since there may be a row of each for every object in a target. What
- * few rows have (a step in the middle, a recall) is CBOR.
+ * Encodes intents and cohorts without field names, because there may be a row for every tiered object. Rare values,
+ * such as intermediate states and recalls, use CBOR.
  */
 final class IntentCodec {
-    /** Bytes of a usual one. */
     private static final int USUAL = 640;
     private static final HexFormat HEX = HexFormat.of();
     private static final int OTHER = 0;
@@ -39,12 +38,12 @@ final class IntentCodec {
     private static final int COMMITTED = 2;
     private static final int RELEASED = 3;
 
-    /** Of a SHA-256, in bytes; the name of a container is one too. */
+    /** The length of a SHA-256 digest, and so of a container reference. */
     private static final int DIGEST = 32;
 
     private IntentCodec() {}
 
-    /** All of it but the version's id, which has a column. */
+    /** Encodes a generation without its version ID, which has its own column. */
     static byte[] encode(Generation generation) {
         byte[] key = generation.key().utf8();
         return ByteBuffer.allocate(Long.BYTES + DIGEST + key.length).putLong(generation.length())
@@ -75,7 +74,7 @@ final class IntentCodec {
             return new Course(new ContainerRef(HEX.formatHex(in.readNBytes(DIGEST))), readCause(in), readMovement(in),
                     readState(in));
         } catch (IOException e) {
-            throw new UncheckedIOException("these bytes are not a cohort", e);
+            throw new UncheckedIOException("cannot decode a cohort", e);
         }
     }
 
@@ -147,7 +146,7 @@ final class IntentCodec {
         };
     }
 
-    /** A remote object alone, as the rows of packs keep it. */
+    /** Encodes a remote object for the pack table. */
     static byte[] encode(RemoteObject remote) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(USUAL);
         try (DataOutputStream out = new DataOutputStream(bytes)) {
@@ -162,7 +161,7 @@ final class IntentCodec {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             return readRemote(in);
         } catch (IOException e) {
-            throw new UncheckedIOException("these bytes are not a remote object", e);
+            throw new UncheckedIOException("cannot decode a remote object", e);
         }
     }
 

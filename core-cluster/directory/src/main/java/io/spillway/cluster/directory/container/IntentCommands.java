@@ -51,7 +51,7 @@ import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.container.PackTable.Share;
 import io.spillway.cluster.directory.container.VersionRow.Placement;
 
-/** Planning and advancing of intents; what a step does to the version stands in {@link Relocation}. */
+/** Plans and advances intents. {@link Relocation} applies each step's effect on the version. */
 final class IntentCommands {
     private static final int PAGE = 500;
 
@@ -85,8 +85,8 @@ final class IntentCommands {
     }
 
     /**
-     * Points versions at the pack that they share. One that was overwritten meanwhile, or is in other hands, is left out. Each
-     * part of a pack makes it known, or joins the parts before it; the bytes of the others are dead until theirs comes.
+     * Points versions at their shared pack, skipping those overwritten or no longer planned. A pack may be committed by
+     * several commands, and its entries count as dead until theirs is applied.
      */
     static Outcome commit(Transaction tx, CommitPack command) {
         PackCommit pack = PackCommit.begin(tx, command.expected(), command.remote()).orElse(null);
@@ -119,8 +119,8 @@ final class IntentCommands {
     }
 
     /**
-     * Points versions at another pack than the one that they share, whose other bytes are dead. The old one stays for a
-     * while, since backups point there.
+     * Moves versions out of packs with dead bytes into a new pack. The old packs stay for a grace period, because
+     * backups reference them.
      */
     static Outcome repack(Transaction tx, Repack command) {
         Optional<GarbageNote> expected = GarbageTable.expected(tx, command.expected(), command.remote().key());
@@ -147,7 +147,7 @@ final class IntentCommands {
                     }
                     intents.repack(version.get().raw(), command.remote(), command.storageClass(),
                             command.evidence());
-                    // Backups that do not know of it are of no use when the former pack goes.
+                    // Log a change, because backups without it become useless once the old pack is deleted.
                     tx.record(Change.Kind.TIERED, version.get());
                     moved = moved.plus(new Share(1, each.place().length()));
                 }
@@ -166,8 +166,8 @@ final class IntentCommands {
     }
 
     /**
-     * Has versions say that one of their two copies is in another target. Their pack says so last, so that whoever is interrupted
-     * finds it again.
+     * Records that one of a pack's two mirrors has moved to another target. The pack's row is updated last, so that an
+     * interrupted move is found again.
      */
     static Outcome moveCopy(Transaction tx, MoveCopy command) {
         Optional<PackTable.Stored> pack = PackTable.find(tx.file(), command.pack())
@@ -200,7 +200,7 @@ final class IntentCommands {
         return new Outcome.Moved(1);
     }
 
-    /** Lets the local bytes of versions go, or those in a former target, whose pack has just been proven again. */
+    /** Releases the local data, or the previous location, of versions whose pack has just been verified again. */
     static Outcome release(Transaction tx, ReleaseIntents command) {
         List<IntentId> taken = new ArrayList<>();
         Map<Long, Long> left = new TreeMap<>();
@@ -210,7 +210,7 @@ final class IntentCommands {
             for (IntentId id : command.intents()) {
                 Optional<IntentTable.Stored> stored = rows.takeIntent(id)
                         .filter(found -> found.change() <= tx.header().backupSequence);
-                // A version that went has taken its committed intent along.
+                // Deleting a version also deletes its committed intent, so the version exists.
                 if (stored.isPresent() && stored.get().intent().state() instanceof Committed committed
                         && committed.remote().key().equals(command.remoteKey())) {
                     Intent intent = stored.get().intent();
@@ -231,7 +231,10 @@ final class IntentCommands {
         return new Outcome.Taken(taken, tx.instant());
     }
 
-    /** A protecting copy does not wait for a move that has not begun, whose window may be closed. The next run plans that again. */
+    /**
+     * Returns whether a new intent can be planned. A protection copy abandons a rule's unstarted move, whose window may
+     * be closed; the next run plans it again.
+     */
     private static boolean isFree(Transaction tx, IntentTable.Writer intents, VersionRow version, Movement movement) {
         if (!IntentTable.hasOpen(tx.file(), version.version())) {
             return true;
@@ -244,7 +247,7 @@ final class IntentCommands {
         return waiting.isPresent();
     }
 
-    /** Whether a protecting copy is already where a movement leads. */
+    /** Returns whether the version already has a protection copy in the movement's target. */
     private static boolean isThere(VersionRow version, Movement movement) {
         return version.value().placement() == Placement.BOTH && movement instanceof Movement.Tier tier
                 && tier.target().equals(version.value().target());
@@ -281,8 +284,8 @@ final class IntentCommands {
     }
 
     /**
-     * Gives up recalls that are under way without a note of what they have fetched: one may have been committed after this
-     * copy of the file was made, and then its chunks may be all that is left of the object.
+     * Abandons recalls in progress without recording their chunks as garbage. A recall may have been committed after
+     * this backup, and its chunks may be the object's only data.
      */
     static void giveUpRecallsUnheard(Transaction tx) {
         forEachOpen(tx, intent -> {
@@ -292,7 +295,7 @@ final class IntentCommands {
         });
     }
 
-    /** Objects that were in both places, and whose local bytes are lost, are in their target alone. */
+    /** Releases committed versions whose local data is lost, leaving them in their target only. */
     static void releaseLost(Transaction tx, VolumesAtHand volumes) {
         forEachOpen(tx, intent -> {
             if (intent.state() instanceof Committed committed) {
@@ -307,7 +310,7 @@ final class IntentCommands {
         });
     }
 
-    /** Whoever moved a version whose local bytes are lost has nothing more to move. */
+    /** Abandons the open move of a version whose local data is lost. */
     static void giveUpMove(Transaction tx, VersionId version) {
         IntentTable.latest(tx.file(), version).filter(latest -> latest.state() instanceof TransitionState.Open)
                 .ifPresent(open -> {
@@ -316,7 +319,7 @@ final class IntentCommands {
                 });
     }
 
-    /** Ends all that is under way. What has been committed is taken back, and the bytes are here alone again. */
+    /** Abandons all open intents, and reverts committed moves. */
     static void giveUpAll(Transaction tx, String reason, Graces graces) {
         forEachOpen(tx, intent -> {
             Advance _ = advance(tx, intent, new Abandoned(reason), graces);
@@ -352,7 +355,7 @@ final class IntentCommands {
         return advance;
     }
 
-    /** The same transaction for the log: whoever wanted the move has caused what comes of it. */
+    /** Returns the transaction with the intent's policy, if any, as the origin of its changes. */
     static Transaction by(Transaction tx, Intent intent) {
         return switch (intent.cause()) {
             case Cause.ByRule rule -> tx.by(new Origin("policy " + rule.policy(), Origin.Way.RULE));
@@ -396,7 +399,7 @@ final class IntentCommands {
                 Fetched fetched = (Fetched) intent.state();
                 WriteId write = new WriteId(fetched.writeId());
                 if (WriteTable.refuseCommit(WriteTable.state(tx.file(), write)).isPresent()) {
-                    // The sweep gave the write up, so its chunk files may be gone.
+                    // The orphan sweep aborted the write, so its chunk files may be gone.
                     String reason = "the write of the recall was given up meanwhile";
                     Relocation.leave(tx, intent);
                     IntentTable.store(tx, at(intent, new Abandoned(reason)));
@@ -434,7 +437,10 @@ final class IntentCommands {
                 intent.planned(), state);
     }
 
-    /** Whether {@code next} may follow; the types allow no more, but what arrives in the log was not compiled here. */
+    /**
+     * Returns whether {@code next} is a legal successor state. The state types enforce this too, but cannot vouch for
+     * decoded log entries.
+     */
     static boolean follows(TransitionState from, TransitionState next, Movement movement) {
         boolean tier = movement instanceof Movement.Tier;
         return switch (from) {
@@ -461,7 +467,7 @@ final class IntentCommands {
         };
     }
 
-    /** A later attempt, by an owner that is not older than the stored one. */
+    /** Returns whether the state is a later attempt, by an owner whose term is not older than the stored one. */
     private static boolean nextAttempt(Attempted from, TransitionState next) {
         return next instanceof Uploading(var attempt, var _) && attempt.number() > from.attempt().number()
                 && attempt.owner().term() >= from.attempt().owner().term();

@@ -30,7 +30,10 @@ import io.spillway.cluster.directory.sqlite.Row;
 import io.spillway.cluster.directory.sqlite.RowWrite;
 import org.jspecify.annotations.Nullable;
 
-/** Rows of intents: at most one open one of a version, and of those that are over the latest. Their cohorts hold the most of them. */
+/**
+ * The intent table. A version has at most one open intent, plus its latest finished ones. Fields that intents share are
+ * stored in their cohorts.
+ */
 final class IntentTable {
     private static final String SELECT = """
             SELECT id, version, open, planned, change_sequence, cohort, body, crc FROM intent
@@ -46,9 +49,10 @@ final class IntentTable {
     private IntentTable() {}
 
     /**
-     * A row.
+     * A row of the intent table.
      *
-     * @param change that the commit of this intent wrote, which a backup must hold before the release; 0 before it
+     * @param change the position of the intent's commit, which a backup must include before the release; 0 before the
+     *     commit
      */
     record Stored(Intent intent, long change, long cohort) {
         private static Stored read(Row row, Cohorts cohorts) throws SQLException {
@@ -72,7 +76,10 @@ final class IntentTable {
         }
     }
 
-    /** Changes rows, and keeps their cohorts and the count of open ones. A command about thousands uses one for all. */
+    /**
+     * Writes intent rows, and maintains their cohorts and the count of open intents. A batch command uses one writer
+     * for all its rows.
+     */
     static final class Writer implements AutoCloseable {
         private final Transaction tx;
         private final Cohorts cohorts;
@@ -104,7 +111,9 @@ final class IntentTable {
             write(INSERT, intent, 0);
         }
 
-        /** Stores a commit, with the change that it wrote. A protecting copy has nothing to release, so its intent goes. */
+        /**
+         * Stores a commit and its change position. A protection copy has nothing to release, so its intent is deleted.
+         */
         void commit(Stored former, Intent committed, long change) {
             if (committed.movement() instanceof Movement.Tier tier && tier.copies()) {
                 delete(former);
@@ -115,7 +124,7 @@ final class IntentTable {
             write(COMMIT, committed, change);
         }
 
-        /** Stores a state that follows this one. One that is over also replaces what was over before of the same version. */
+        /** Stores an intent's next state. A finished intent replaces the version's earlier finished ones. */
         void store(Stored former, Intent intent) {
             update(former, intent);
             if (former.isOpen() && !(intent.state() instanceof TransitionState.Open)) {
@@ -139,7 +148,7 @@ final class IntentTable {
             older.sort(Comparator.comparing(stored -> stored.intent.planned()));
             for (Stored over : older) {
                 Intent successor = ended.get(over.intent.generation().version());
-                // After an abandoned intent, the row that tells why the bytes are where they are stays.
+                // An abandoned intent does not replace the row that explains the version's location.
                 if (successor != null && (!(successor.state() instanceof TransitionState.Abandoned)
                         || over.intent.state() instanceof TransitionState.Abandoned)) {
                     delete(over);
@@ -171,7 +180,7 @@ final class IntentTable {
             tx.header().openIntents += open;
         }
 
-        /** The row that tells why a version is in a target names the remote object and its class too. */
+        /** Updates the remote object and storage class in a version's committed and released intents. */
         void repack(byte[] version, RemoteObject remote, String storageClass, Evidence evidence) {
             for (Stored stored : of(version)) {
                 Intent intent = stored.intent;
@@ -271,7 +280,7 @@ final class IntentTable {
                 row -> row.number(1)).orElseThrow();
     }
 
-    /** Whether an open recall writes its chunks under this id; only rows that mention the id are taken apart. */
+    /** Returns whether an open recall writes its chunks under this ID. Only rows that contain the ID are decoded. */
     static boolean isRecalledBy(Transaction tx, WriteId write) {
         return tx.header().openIntents > 0
                 && intents(tx.file(), "WHERE open=1 AND instr((SELECT course FROM cohort c WHERE c.id=cohort), ?)>0",
@@ -300,7 +309,7 @@ final class IntentTable {
         }
     }
 
-    /** Stores a move that is over, and was another site's. */
+    /** Stores a finished move that was replicated from the other site. */
     static void arrive(Transaction tx, Intent intent) {
         try (Writer writer = new Writer(tx)) {
             writer.stored(intent.id()).ifPresent(writer::delete);
@@ -308,22 +317,22 @@ final class IntentTable {
         }
     }
 
-    /** As {@link Writer#store}, of one alone. */
+    /** Stores the next state of a single intent; see {@link Writer#store}. */
     static void store(Transaction tx, Intent intent) {
         try (Writer writer = new Writer(tx)) {
             writer.stored(intent.id()).ifPresent(former -> writer.store(former, intent));
         }
     }
 
-    /** The latest change that a commit of these wrote; those whose versions have gone need no backup. */
+    /** Returns the highest commit position of these intents. Deleted versions need no backup, and are ignored. */
     static long lastCommit(Database file, List<IntentId> intents) {
         return rowsIn(file, new Cohorts(file), "WHERE id IN", intents.stream().map(Ids::raw).toList()).stream()
                 .mapToLong(Stored::change).max().orElse(0);
     }
 
     /**
-     * What was committed or over goes with its version, whose bytes have become notes. An open attempt stays: its owner
-     * finds it superseded and leaves its remote bytes as a note.
+     * Deletes a removed version's committed and finished intents. An open attempt stays, so that its owner finds it
+     * superseded and records its upload as garbage.
      */
     static void versionRemoved(Transaction tx, byte[] version, Graces graces) {
         try (Writer writer = new Writer(tx)) {

@@ -98,17 +98,20 @@ record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> missing, 
         return is.attributes().equals(was.attributes()) && is.tags().equals(was.tags());
     }
 
-    /** An import gives a version an earlier date than its id has. */
+    /**
+     * Returns when a version was written to this store. An imported version's creation date is earlier than its ID's
+     * time.
+     */
     static long written(VersionRow row) {
         return Math.max(row.created(), row.version().written().toEpochMilli());
     }
 
-    /** The object that clients saw then. */
+    /** Returns the object that clients saw at that moment. */
     Optional<VersionRow> object() {
         return then.filter(row -> !row.isMarker());
     }
 
-    /** Empty if a rollback has nothing to do. */
+    /** Returns what a rollback must do to the key, or empty for nothing. */
     Optional<Action> action(Predicate<VersionRow> isLocked) {
         if (gone) {
             return Optional.of(Action.GONE);

@@ -11,7 +11,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.spillway.policy.predicate.Predicate;
 
-/** Keys from {@code low} on and before {@code high}, in byte order: what a walk of the key's index can be confined to. */
+/** A range of keys in byte order, from {@code low}, inclusive, to {@code high}, exclusive. */
 final class KeyRange {
     /** No UTF-8 begins with this byte. */
     static final byte[] BEHIND_ALL = {(byte) 0xff};
@@ -34,7 +34,7 @@ final class KeyRange {
         return high;
     }
 
-    /** Ranges in order and apart from each other, outside of which no key's object fulfils the condition. */
+    /** Returns sorted, disjoint ranges that contain every key that can match the condition. */
     static List<KeyRange> of(Predicate condition) {
         return switch (condition) {
             case Predicate.Constant(boolean value) -> value ? List.of(EVERYTHING) : List.of();
@@ -47,12 +47,12 @@ final class KeyRange {
         };
     }
 
-    /** As far as this key, and with it. */
+    /** Returns the part of this range up to and including the key. */
     KeyRange upTo(byte[] key) {
         return new KeyRange(low, Ids.next(key));
     }
 
-    /** What is behind this key; empty if nothing is. */
+    /** Returns the part of this range after the key, if any. */
     Optional<KeyRange> behind(byte[] key) {
         return common(new KeyRange(Ids.next(key), BEHIND_ALL));
     }

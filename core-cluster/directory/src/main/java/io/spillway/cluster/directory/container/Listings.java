@@ -97,12 +97,12 @@ final class Listings {
                         VersionTable.summary(file, row).stat(container), latest);
     }
 
-    /** Versions and delete markers from a key on; of each key the latest first. */
+    /** Lists the versions and delete markers in a key range, by key and then newest first. */
     static List<VersionRow> slots(Database file, byte[] low, byte[] high, int limit) {
         return new AllVersions(file).from(low, high, limit);
     }
 
-    /** Those behind the one of a key that has this stamp. */
+    /** Lists the versions and delete markers that follow the given key and stamp. */
     static List<VersionRow> slots(Database file, byte[] key, long stamp, byte[] high, int limit) {
         return new AllVersions(file).behind(key, stamp, high, limit);
     }
@@ -165,7 +165,7 @@ final class Listings {
         }
     }
 
-    /** Of each key the latest first: the current one if there is one, then the others. */
+    /** Supplies all versions, by key and then newest first. */
     private record AllVersions(Database file) implements FoldedScan.Source<VersionRow> {
         @Override
         public List<VersionRow> from(byte[] low, byte[] high, int limit) {
@@ -185,7 +185,10 @@ final class Listings {
             return behind(row.utf8(), row.value().stamp(), high, limit);
         }
 
-        /** Behind a version of an earlier page. If that was deleted with all newer ones, an older one is current. */
+        /**
+         * Resumes after a version of an earlier page. If that version and all newer ones were deleted, an older one is
+         * now current.
+         */
         private List<VersionRow> resume(byte[] key, long stamp, byte[] high, int limit) {
             List<VersionRow> found = new ArrayList<>(VersionTable.narrow(file, key, Ids.next(key), 1));
             found.removeIf(current -> current.value().stamp() >= stamp);
@@ -202,7 +205,7 @@ final class Listings {
         }
     }
 
-    /** Ids begin with the time that they were made at, so that their order is the order of creation. */
+    /** Supplies open uploads. An upload ID begins with its creation time, so ID order is creation order. */
     private record Uploads(Database file) implements FoldedScan.Source<UploadEntry> {
         @Override
         public List<UploadEntry> from(byte[] low, byte[] high, int limit) {

@@ -18,7 +18,7 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** Looks for a locked version among all of a container, by short reads: first the current ones, then the others. */
+/** Scans a container for locked versions in short reads: first the current versions, then the noncurrent ones. */
 public final class LockedWalk implements RemoteCalls.Cursor {
     private static final int PAGE = 500;
 
@@ -39,7 +39,7 @@ public final class LockedWalk implements RemoteCalls.Cursor {
         this.passed = passed;
     }
 
-    /** Whether every version was looked at. */
+    /** Returns whether every version has been scanned. */
     public boolean isOver() {
         return over;
     }
@@ -60,7 +60,7 @@ public final class LockedWalk implements RemoteCalls.Cursor {
         return retained;
     }
 
-    /** Looks at these versions alone, and does not advance. */
+    /** Returns the latest end of compliance retention among these versions, without advancing the scan. */
     Optional<Instant> retainedUntil(Database file, List<Generation> versions) {
         Transaction tx = reading(file);
         return versions.stream().flatMap(one -> IntentCommands.generation(tx, one).stream())

@@ -45,7 +45,7 @@ final class MetachunkTable {
             + " FROM metachunk m LEFT JOIN body b ON b.id=m.body LEFT JOIN pack p ON p.id=m.pack ";
 
     private static final HexFormat HEX = HexFormat.of();
-    /** In the place of a pack's id. */
+    /** The placeholder for a pack ID that is not yet known. */
     private static final long UNNAMED = 0;
     private static final RowWrite INSERT = RowWrite.into("INSERT", "metachunk", 13);
     private static final RowWrite UPDATE = RowWrite.update("metachunk",
@@ -109,12 +109,12 @@ final class MetachunkTable {
                     blocks, body, policy);
         }
 
-        /** The same bytes at other places. */
+        /** Returns this row with other locations. */
         Stored at(byte @Nullable [] files, @Nullable Place copy, @Nullable Long inline) {
             return new Stored(owner, index, position, length, write, files, copy, blocks, inline, policy);
         }
 
-        /** The same under another storage policy. */
+        /** Returns this row with another storage policy. */
         Stored as(String other) {
             return new Stored(owner, index, position, length, write, local, remote, blocks, body, other);
         }
@@ -124,10 +124,10 @@ final class MetachunkTable {
         }
 
         /**
-         * The metachunk with its location.
+         * Builds the metachunk with its location.
          *
-         * @param bytes of a small one; in a copy, which leaves them out, there are none
-         * @param object that holds its remote bytes
+         * @param bytes the inline data, which a backup may omit
+         * @param object the remote object that holds its data
          */
         Metachunk with(byte @Nullable [] bytes, @Nullable RemoteObject object) {
             Location.Near near = body == null
@@ -138,7 +138,7 @@ final class MetachunkTable {
 
         private Location location(Location.@Nullable Near near, @Nullable RemoteObject object) {
             if (remote == null || object == null) {
-                return Objects.requireNonNull(near, "a metachunk is somewhere");
+                return Objects.requireNonNull(near, "a metachunk must have a location");
             }
             RemoteCopy copy = new RemoteCopy(object.target(), object.fingerprint(), object.bucket(), object.key(),
                     object.version(), object.etag(), remote.entry.offset(), length, remote.entry.length());
@@ -147,8 +147,8 @@ final class MetachunkTable {
     }
 
     /**
-     * Every metachunk is here first; {@link #setRemote} says where else. One that another site has in a target has no pack until
-     * {@link #point} names it.
+     * Inserts a metachunk. {@link #setRemote} adds a remote location later. A replicated remote-only metachunk has no
+     * pack until {@link #point} assigns one.
      */
     static void insert(Transaction tx, byte[] owner, byte[] write, Metachunk metachunk) {
         new Stored(owner, metachunk.index(), metachunk.offset(), metachunk.length(),
@@ -162,7 +162,10 @@ final class MetachunkTable {
                 .insert(tx);
     }
 
-    /** In a table with row ids, bodies lie side by side; rows of one without keep a quarter of a page at most. */
+    /**
+     * Inserts an inline body. Bodies have their own rowid table, because a WITHOUT ROWID row overflows at a quarter of
+     * a page.
+     */
     private static Long insertBody(Transaction tx, InlineBytes bytes) {
         long id = ++tx.header().lastBody;
         tx.file().write(INSERT_BODY, id, bytes.bytes());
@@ -183,7 +186,7 @@ final class MetachunkTable {
         return file.all(WHOLE + "WHERE m.owner=? ORDER BY m.idx", MetachunkTable::read, owner);
     }
 
-    /** All of an owner that is known to have so many. */
+    /** Returns all metachunks of an owner, and reports damage unless there are exactly {@code count}. */
     static List<Metachunk> whole(Database file, byte[] owner, int count) {
         List<Metachunk> all = of(file, owner);
         if (all.size() != count) {
@@ -223,7 +226,7 @@ final class MetachunkTable {
         return file.all(SELECT + "WHERE m.owner=? ORDER BY m.idx", Stored::read, owner);
     }
 
-    /** Those that end behind {@code offset}. */
+    /** Lists an owner's metachunks that end after {@code offset}. */
     static List<Metachunk> from(Database file, byte[] owner, long offset, int limit) {
         int first = file.one("""
                 SELECT idx FROM metachunk WHERE owner=? AND position+length>? ORDER BY idx LIMIT 1""",
@@ -246,15 +249,15 @@ final class MetachunkTable {
                 index, limit);
     }
 
-    /** Rows with chunk files behind one of them, by owner. */
+    /** Lists the rows that have chunk files, after the given owner and index. */
     static List<Stored> inFiles(Database file, byte[] owner, int index, int limit) {
         return file.all(SELECT + "WHERE (m.owner, m.idx)>(?,?) AND m.local IS NOT NULL ORDER BY m.owner, m.idx LIMIT ?",
                 Stored::read, owner, index, limit);
     }
 
     /**
-     * How many there are, the bytes of them, and how far the last reaches; equal unless there is a hole. And how many have
-     * chunk files.
+     * Returns the count, total length and end of an owner's metachunks, which reveal any gap, and how many have chunk
+     * files.
      */
     static Extent extent(Database file, byte[] owner) {
         return file.one("""
@@ -298,7 +301,7 @@ final class MetachunkTable {
         return rows(file, owner).stream().map(Stored::blocks).toList();
     }
 
-    /** Hands metachunks over to another owner, behind what that has already. */
+    /** Reassigns metachunks to another owner, after its existing ones. */
     static void move(Transaction tx, byte[] from, byte[] to, int firstIndex, long offset) {
         List<Stored> rows = rows(tx.file(), from);
         rows.forEach(row -> HeldTable.remove(tx, row));
@@ -324,7 +327,7 @@ final class MetachunkTable {
         }
     }
 
-    /** Removes all of an owner's metachunks; their local chunks become garbage. Answers how many had any. */
+    /** Deletes an owner's metachunks and records their chunk files as garbage. Returns how many had chunk files. */
     static int dropAll(Transaction tx, byte[] owner) {
         int noted = 0;
         for (Stored row : rows(tx.file(), owner)) {
@@ -335,7 +338,7 @@ final class MetachunkTable {
         return noted;
     }
 
-    /** Notes the local chunks as garbage. Answers how many chunk files' worth that were: one, or none. */
+    /** Records a row's chunk files as garbage. Returns 1 if it had any, and otherwise 0. */
     private static int noteLocal(Transaction tx, Stored row) {
         if (row.local == null) {
             return 0;
@@ -359,9 +362,9 @@ final class MetachunkTable {
     }
 
     /**
-     * Says where in a pack the metachunks of a version are too.
+     * Sets the remote location of a version's metachunks.
      *
-     * @param places of each, in order
+     * @param places each metachunk's position in the pack, in order
      */
     static void setRemote(Transaction tx, byte[] owner, long pack, List<PackEntry> places) {
         setRemote(tx, rows(tx.file(), owner), pack, places);
@@ -374,7 +377,7 @@ final class MetachunkTable {
         }
     }
 
-    /** Says which pack has the metachunks that came with their places alone. */
+    /** Assigns the pack of replicated metachunks that were inserted with only their positions. */
     static void point(Transaction tx, byte[] owner, long pack) {
         rows(tx.file(), owner).stream().filter(row -> row.remote != null && row.remote.pack == UNNAMED)
                 .forEach(row -> row.at(null, new Place(pack, row.remote.entry), null).replace(tx, row));
@@ -390,20 +393,20 @@ final class MetachunkTable {
                 version).orElseThrow(() -> missing(file, 0));
     }
 
-    /** Whether an owner's first metachunk has the place in its pack that this one has. */
+    /** Returns whether an owner's first metachunk has the same pack position as the given one. */
     static boolean beginsWith(Database file, byte[] owner, Metachunk first) {
         return first.location() instanceof Location.Remote(RemoteCopy copy) && rows(file, owner, 0).stream()
                 .anyMatch(row -> row.remote != null
                         && row.remote.entry.equals(new PackEntry(copy.offset(), copy.stored())));
     }
 
-    /** What a version takes in its pack. */
+    /** Returns the space that a version occupies in its pack. */
     static PackTable.Share share(Database file, byte[] version) {
         return new PackTable.Share(1, file.one("SELECT coalesce(sum(stored),0) FROM metachunk WHERE owner=?",
                 row -> row.number(1), version).orElseThrow());
     }
 
-    /** What is in files becomes garbage; what is inline goes now. */
+    /** Records the rows' chunk files as garbage, and deletes their inline bodies. */
     static void releaseLocal(Transaction tx, List<Stored> rows, GarbageTable.Released released) {
         for (Stored row : rows) {
             if (row.local != null) {
@@ -414,13 +417,13 @@ final class MetachunkTable {
         }
     }
 
-    /** Has the chunk files of a version follow another storage policy; {@code Repair} sees to it. */
+    /** Assigns a storage policy to a version's chunk files. Repair converts them later. */
     static void storeAs(Transaction tx, byte[] owner, StoragePolicyName policy) {
         rows(tx.file(), owner).stream().filter(row -> row.local != null)
                 .forEach(row -> row.as(policy.value()).replace(tx, row));
     }
 
-    /** A page of metachunks with chunk files, behind the last one of the page before. */
+    /** Lists a page of metachunks that have chunk files, after the given owner and index. */
     static List<Copies> copies(Database file, String owner, int index, int limit) {
         return inFiles(file, HEX.parseHex(owner), index, limit).stream()
                 .map(row -> new Copies(HEX.formatHex(row.owner), row.index, row.length,
@@ -433,7 +436,7 @@ final class MetachunkTable {
     static Outcome takeCopies(Transaction tx, TakeCopies command) {
         Optional<List<ChunkReplica>> expected = GarbageTable.copies(tx, command.expected());
         if (expected.isEmpty()) {
-            // The collector may have begun to remove them.
+            // The collector may have begun to delete the new replicas.
             return new Outcome.Moved(0);
         }
         Set<ChunkReplica> unused = new LinkedHashSet<>(expected.get());

@@ -9,7 +9,7 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** The container's rules for events. Whom they name follows the change log, and nobody else does for events. */
+/** The container's notification rules. Each destination that a rule names is a follower of the change log. */
 final class NotificationTable {
     private NotificationTable() {}
 

@@ -83,10 +83,10 @@ final class ObjectCommands {
     }
 
     /**
-     * Makes a version whose metachunks are there the current one.
+     * Makes a version current, after its metachunks are stored.
      *
      * @param blocks the block checksums of each metachunk
-     * @param former the current version until now
+     * @param former the previous current version
      */
     static void putCurrent(Transaction tx, byte[] version, ObjectHead head, List<byte[]> blocks,
             Optional<VersionRow> former, Graces graces) {
@@ -204,14 +204,14 @@ final class ObjectCommands {
                 Optional.empty(), command.condition(), command.marker(), command.graces()));
     }
 
-    /** The version id stays: the bytes do, and pointers to them. */
+    /** Replaces attributes in place. The version keeps its ID, because its data and locations are unchanged. */
     static Outcome replaceAttributes(Transaction tx, ReplaceAttributes command) {
         Optional<VersionRow> current = current(tx, command.key());
         if (!holds(command.condition(), current)) {
             return new Outcome.Refused(unmet(current));
         }
         if (current.isEmpty()) {
-            // The expected one may be an old version, of which a new one can be made.
+            // The expected version may be noncurrent, in which case the caller can copy it to a new version.
             return new Outcome.Refused(
                     tx.header().versioning == Versioning.OFF ? new Refusal.NoSuchKey() : new Refusal.VersionStays());
         }
@@ -250,7 +250,7 @@ final class ObjectCommands {
         return new Outcome.Done();
     }
 
-    /** Whatever moves the bytes goes on, since it is none of its business. */
+    /** Replaces a version's tags. A move in progress is unaffected. */
     static Outcome tag(Transaction tx, TagObject command) {
         Optional<VersionRow> version = VersionTable.narrow(tx.file(), command.key(), command.version().orElse(null));
         if (version.filter(found -> !found.isMarker()).isEmpty()) {
@@ -276,12 +276,12 @@ final class ObjectCommands {
         return new Outcome.Done();
     }
 
-    /** A condition that asks for an object fails otherwise where there is none, as in S3. */
+    /** Returns the refusal for a failed condition, which is NoSuchKey if the object is missing, as in S3. */
     static Refusal unmet(Optional<VersionRow> current) {
         return current.isPresent() ? new Refusal.ConditionFailed() : new Refusal.NoSuchKey();
     }
 
-    /** The current version, where it also decides something that there is none. */
+    /** Finds the current version and, if there is none, verifies that damage is not hiding it. */
     static Optional<VersionRow> current(Transaction tx, ObjectKey key) {
         Optional<VersionRow> current = VersionTable.narrow(tx.file(), key, null);
         if (current.isEmpty()) {

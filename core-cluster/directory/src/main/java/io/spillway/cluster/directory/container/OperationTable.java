@@ -21,22 +21,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers that were given, by operation id, for an hour of the log's time: a proposal that comes twice is applied once and
- * answered alike. Ids ascend in time, so that the old ones are the first.
+ * Stores outcomes by operation ID for an hour of log time, so that a repeated proposal is applied once and gets the
+ * same outcome. IDs ascend with time, so the oldest rows come first.
  */
 public final class OperationTable {
-    /** Its statement, for each schema that keeps operations. */
+    /** The table's definition, shared by every schema that stores operations. */
     public static final String SCHEMA = """
             CREATE TABLE operation (
               id BLOB PRIMARY KEY, time INTEGER NOT NULL, outcome BLOB NOT NULL,
               crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""";
-    /** Far longer than a proposal is retried. */
+    /** The retention is far longer than any proposal is retried. */
     private static final Duration KEPT = Duration.ofHours(1);
-    /** All members must forget the same rows, so a file below level 24 keeps the retention of format 23. */
+    /** All members must delete the same rows, so a file below level 24 keeps the retention of format 23. */
     private static final Duration KEPT_AT_BASE = Duration.ofHours(24);
-    /** Rows of one trim: they delay other writes by a few milliseconds. */
+    /** Deleting this many rows delays other writes by a few milliseconds. */
     private static final int TRIMMED_AT_ONCE = 2_000;
-    /** More than one operation adds, so that the table shrinks back after a burst. */
+    /** Each operation prunes more rows than it adds, so that the table shrinks after a burst. */
     private static final int FORGOTTEN_AT_ONCE = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(OperationTable.class);
@@ -44,9 +44,9 @@ public final class OperationTable {
     private OperationTable() {}
 
     /**
-     * Answers a repeated operation as the first time. A new one is applied, and undone if it is refused.
+     * Applies a new operation, rolling it back if refused, or returns the stored outcome of a repeated one.
      *
-     * @param undo takes back what a refused command has changed in memory
+     * @param undo reverts a refused command's changes in memory
      */
     public static byte[] answer(Database file, Operation operation, long now, Supplier<Outcome> command,
             Runnable undo) {
@@ -63,10 +63,10 @@ public final class OperationTable {
     }
 
     /**
-     * The same for a command of thousands of statements. Under a savepoint they take quadratic time in a file with triggers: after
-     * each one, SQLite walks the list of all pages that it has saved.
+     * Applies an operation of thousands of statements once, without a savepoint. With one, it would take quadratic time
+     * in a file with triggers, because SQLite scans all saved pages after each statement.
      *
-     * @throws NeedsSavepointException if it is refused
+     * @throws NeedsSavepointException if the command is refused
      */
     static byte[] answerWithoutSavepoint(Database file, Operation operation, long now, Supplier<Outcome> command) {
         return answer(file, operation, now, () -> {
@@ -91,7 +91,10 @@ public final class OperationTable {
         return answer;
     }
 
-    /** A command that meets a defect is refused: it comes again from the log, and would stop the node at each start. */
+    /**
+     * Runs a command and turns an internal error into a refusal. Otherwise log replay would crash the node at every
+     * start.
+     */
     private static Outcome outcome(Operation operation, Supplier<Outcome> command) {
         try {
             return command.get();
@@ -102,16 +105,16 @@ public final class OperationTable {
         } catch (RuntimeException e) {
             String name = operation.command().getClass().getSimpleName();
             LOG.error("{} {} was refused because of an internal error; please report it", name, operation.id(), e);
-            // Without the exception's message, which may differ at a replay.
+            // The exception's message is omitted because it may differ on replay.
             return new Outcome.Refused(new Refusal.Defect("Spillway has a defect that " + name
                     + " met; nothing was changed, and the node's log says more"));
         }
     }
 
-    /** The answer to an operation of an entry that the file has applied before. */
+    /** Returns the stored outcome of an operation that the file has already applied. */
     public static byte[] remembered(Database file, Operation operation) {
         return find(file, operation.id()).orElseGet(
-                () -> CommandCodec.encode(new Outcome.Unknown("applied long ago; its answer is forgotten")));
+                () -> CommandCodec.encode(new Outcome.Unknown("the operation was already processed, but its result has expired")));
     }
 
     private static Optional<byte[]> find(Database file, OperationId id) {
@@ -126,7 +129,7 @@ public final class OperationTable {
             } catch (DamagedRowException e) {
                 // The operation was applied all the same, and must not be again.
                 return CommandCodec
-                        .encode(new Outcome.Unknown("applied before; its answer is lost: " + e.getMessage()));
+                        .encode(new Outcome.Unknown("the operation was already processed, but its result is unreadable: " + e.getMessage()));
             }
         }, raw(id));
     }

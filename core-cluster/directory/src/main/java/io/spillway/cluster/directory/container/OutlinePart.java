@@ -20,18 +20,21 @@ import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
 /**
- * A range of keys whose versions are read for an estimate: a third of the columns, and no checksum, since nothing is decided
- * by what they say. For one thread.
+ * A key range that is scanned for an estimate. It reads a third of the columns and verifies no checksums, since no
+ * action depends on the result. Not thread-safe.
  */
 public final class OutlinePart implements RemoteCalls.Cursor {
-    /** To read a column takes as long as to find its row. So a time below 0 says that there is more to be read. */
+    /**
+     * Reading a column costs as much as finding its row, so a negative time flags the rows whose other columns are
+     * needed.
+     */
     private static final String PAGE_OF = """
             SELECT key, size, iif(touched IS NULL, created, -1 - created), last_read, stays,
               iif(touched IS NULL, NULL, value)
             FROM version WHERE key>? AND key<=? ORDER BY key LIMIT ?""";
-    /** Enough for two threads to end at about the same time, however the keys lie. */
+    /** This many ranges balance two threads for any key distribution. */
     private static final int PARTS = 64;
-    /** Rows of one read: a client who waits for the file waits a few milliseconds. */
+    /** Reading this many rows delays a client by a few milliseconds. */
     private static final int PAGE = 1_000;
     private static final byte[] BEFORE_ALL = {};
     /** No key has this byte, since none has it in UTF-8. */
@@ -46,7 +49,10 @@ public final class OutlinePart implements RemoteCalls.Cursor {
         this.last = last;
     }
 
-    /** The parts of a container. They end at the keys of versions that were written at even distances of time: to count would read them all. */
+    /**
+     * Splits a container at the keys of versions with evenly spaced creation times. Splitting by count would read every
+     * row.
+     */
     static List<OutlinePart> of(Database file) {
         if (file.one("SELECT 1 FROM version LIMIT 1 OFFSET ?", row -> row.number(1), PAGE).isEmpty()) {
             return List.of(new OutlinePart(BEFORE_ALL, BEHIND_ALL));
@@ -97,7 +103,7 @@ public final class OutlinePart implements RemoteCalls.Cursor {
         String key = new String(row.bytes(1), StandardCharsets.UTF_8);
         long size = row.number(2);
         long created = row.number(3);
-        // One that is as it was written has not been read, moved or recalled, and has neither tags nor a lock.
+        // An untouched version has not been read, moved or recalled, and has no tags or lock.
         if (created >= 0) {
             return new Outline(key, size, time(created), Optional.empty(), Optional.empty(), /* local= */ true,
                     Optional.empty(),
@@ -110,7 +116,7 @@ public final class OutlinePart implements RemoteCalls.Cursor {
                 Map.of(), List.of());
     }
 
-    /** NULL is read as 0, a time that no row has; to ask which of the two it is takes as long as to read it. */
+    /** Treats 0, which no row has, as NULL. An explicit NULL check would cost as much as the read. */
     private static Optional<Instant> timeIfAny(long millis) {
         return millis == 0 ? Optional.empty() : Optional.of(time(millis));
     }

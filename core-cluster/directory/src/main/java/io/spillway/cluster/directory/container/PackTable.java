@@ -17,8 +17,8 @@ import io.spillway.cluster.directory.sqlite.Row;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remote objects. Many versions may share one, so it is garbage only when neither a version points there nor a note of
- * garbage keeps it for one that did.
+ * The reference counts of remote objects. Many versions may share one, so it can be deleted only when no version or
+ * garbage note references it.
  */
 final class PackTable {
     static final String COLUMNS = "p.id, p.object, p.versions, p.live, p.filled, p.notes, p.worn, p.crc";
@@ -26,11 +26,11 @@ final class PackTable {
 
     private PackTable() {}
 
-    /** Some versions, and the bytes that they take in a pack. */
+    /** A number of versions, and the bytes that they occupy in a pack. */
     record Share(long versions, long bytes) {
         static final Share NONE = new Share(0, 0);
 
-        /** Of one version. */
+        /** Returns the share of one version. */
         static Share of(List<PackEntry> places) {
             return new Share(1, PackEntry.bytes(places));
         }
@@ -45,19 +45,19 @@ final class PackTable {
     }
 
     /**
-     * A row.
+     * A row of the pack table.
      *
-     * @param live the versions that point there
-     * @param filled bytes of its entries, alive or dead, as far as they are known
-     * @param notes of versions that did, and versions on their way to another target, which may come back
-     * @param worn the note by which the others leave, so that dead bytes can go; null as long as there are none
+     * @param live the versions that reference the pack
+     * @param filled the known bytes of its live and dead entries
+     * @param notes references by garbage notes, and by versions whose move to another target may be reverted
+     * @param worn the garbage note that schedules compaction; null without dead bytes
      */
     record Stored(long id, RemoteObject object, Share live, long filled, long notes, @Nullable Long worn) {
         long versions() {
             return live.versions;
         }
 
-        /** Whether a note that keeps it is not the last that needs it. */
+        /** Returns whether the pack has more than one reference. */
         boolean isShared() {
             return versions() + notes > 1;
         }
@@ -104,17 +104,16 @@ final class PackTable {
         return new Stored(id, IntentCodec.remote(object), live, filled, notes, worn);
     }
 
-    /** The id of the next one. */
     static long next(Database file) {
         return file.one("SELECT coalesce(max(id),0)+1 FROM pack", row -> row.number(1)).orElseThrow();
     }
 
     /**
-     * Stores a new one.
+     * Inserts a pack.
      *
-     * @param first what proved it
-     * @param filled bytes of its entries, also of those that no version has ever pointed to
-     * @param dead when the living bytes are to leave, if there are dead ones beside them already
+     * @param first the evidence of its first verification
+     * @param filled the bytes of all entries, including those never referenced
+     * @param dead when to compact it, if it already has dead bytes
      */
     static void insert(Transaction tx, long id, RemoteObject object, Evidence first, Share live, long filled,
             Optional<Instant> dead) {
@@ -128,8 +127,8 @@ final class PackTable {
     }
 
     /**
-     * Counts one more version that is read from an object of another site. That may be known here: then one row counts all that
-     * need it, or somebody would remove it under the others.
+     * Adds a version's reference to a remote object of another site. An existing row is reused, or the object could be
+     * deleted while other versions need it.
      */
     static long point(Transaction tx, RemoteObject object, Evidence first, Share version) {
         Optional<Stored> known = find(tx.file(), object);
@@ -143,7 +142,7 @@ final class PackTable {
         return id;
     }
 
-    /** More versions point there. Once all its entries are in use, nothing in it is dead. */
+    /** Adds versions to a pack, and cancels its compaction once all entries are live. */
     static void grow(Transaction tx, Stored pack, Share more, long entries, long filled) {
         boolean whole = pack.versions() + more.versions == entries;
         if (whole && pack.worn != null) {
@@ -168,7 +167,7 @@ final class PackTable {
                 file.file() + " is damaged: it does not say which remote object holds the bytes of an object"));
     }
 
-    /** The same bytes are called otherwise from now on, since one of their copies is elsewhere. */
+    /** Updates a pack's location after one of its mirrors has moved. */
     static void rename(Transaction tx, Stored pack, RemoteObject object, Evidence first) {
         new Stored(pack.id, object, pack.live, pack.filled, pack.notes, pack.worn).store(tx);
         ProofTable.insert(tx, pack.id, first);
@@ -177,12 +176,12 @@ final class PackTable {
         }
     }
 
-    /** By id, behind this one. */
+    /** Lists packs after an ID, in ID order. */
     static List<Stored> behind(Database file, long id, int limit) {
         return file.all(SELECT + "WHERE p.id>? ORDER BY p.id LIMIT ?", row -> read(row, 1), id, limit);
     }
 
-    /** Versions point there no more, and a note keeps their bytes for a while. */
+    /** Replaces the references of some versions by that of a garbage note. */
     static RemoteObject leave(Transaction tx, long id, Share leaving) {
         return leave(tx, id, leaving, 1);
     }
@@ -193,14 +192,14 @@ final class PackTable {
         return pack.object;
     }
 
-    /** So many versions that kept it, each for itself, leave it to one note. */
+    /** Merges the references of versions that have moved to another target into that of one garbage note. */
     static RemoteObject join(Transaction tx, long id, long versions) {
         Stored pack = get(tx.file(), id);
         pack.with(pack.live, pack.notes - versions + 1).store(tx);
         return pack.object;
     }
 
-    /** The version of a note points there again. */
+    /** Turns a garbage note's reference back into a live version's. */
     static void comeBack(Transaction tx, long id, Share version) {
         Stored pack = get(tx.file(), id);
         revive(tx, pack.with(pack.live.plus(version), pack.notes - 1));
@@ -212,29 +211,32 @@ final class PackTable {
         revive(tx, pack.with(pack.live.plus(version), pack.notes));
     }
 
-    /** Its dead bytes may have been due while nothing was alive beside them. Then they are due again now. */
+    /**
+     * Stores a pack that has gained a version. A compaction that lapsed while it had no live versions becomes due
+     * again.
+     */
     private static void revive(Transaction tx, Stored pack) {
         boolean isOverdue = pack.worn != null && !GarbageTable.isThere(tx.file(), pack.worn);
         (isOverdue ? pack.wornBy(GarbageTable.noteDead(tx, pack.object, tx.instant())) : pack).store(tx);
     }
 
-    /** A note keeps it no more. If it stays for others, the dead bytes go when {@code due}, at the latest. */
+    /** Drops a garbage note's reference. If other references remain, the pack is compacted by {@code due}. */
     static void settle(Transaction tx, long id, Optional<Instant> due) {
         Stored pack = get(tx.file(), id);
-        // Also while no version points there: one that is on its way elsewhere may come back.
+        // Schedule compaction even without live versions, since a move to another target may be reverted.
         Long worn = pack.worn == null && pack.isShared() && due.isPresent()
                 ? Long.valueOf(GarbageTable.noteDead(tx, pack.object, due.get()))
                 : pack.worn;
         pack.with(pack.live, pack.notes - 1).wornBy(worn).store(tx);
     }
 
-    /** The note of its dead bytes was settled. A version that has come back since the rewrite began still has to leave. */
+    /** Schedules another compaction if a version has returned to the pack since the last one began. */
     static void rewritten(Transaction tx, RemoteObject object) {
         find(tx.file(), object).filter(pack -> pack.versions() > 0).ifPresent(pack -> pack
                 .wornBy(GarbageTable.noteDead(tx, object, tx.instant().plus(Duration.ofDays(1)))).store(tx));
     }
 
-    /** As {@link Garbage#worn}. */
+    /** Returns the pack's compaction state; see {@link Garbage#worn}. */
     static Optional<Garbage.Worn> worn(Database file, RemoteObject object) {
         return find(file, object).filter(pack -> pack.versions() > 0 && pack.notes == 0 && pack.filled > 0)
                 .flatMap(pack -> Optional.ofNullable(pack.worn).flatMap(note -> GarbageTable.dead(file, note))

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the versions that are read from some packs. No index leads from a pack to them, so it begins with the newest versions. */
 public final class PackedWalk implements RemoteCalls.Cursor {
-    /** Of each table in one read, which is short. */
+    /** The row limit per table keeps each read short. */
     private static final int ROWS = 1000;
 
     private static final byte[] LAST = {-1, -1};
 
     private final Set<Long> packs;
-    /** The last row that was read of each table that has more. */
+    /** The last row read from each unfinished table. */
     private Map<String, Found> tables = new HashMap<>();
 
     @SuppressWarnings("ArrayRecordComponent") // never compared

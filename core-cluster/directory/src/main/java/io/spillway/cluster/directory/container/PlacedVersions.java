@@ -14,8 +14,8 @@ import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.fact.Facts.Place;
 
 /**
- * A walk over the versions that are not current, each with its place among those of its key. What is kept of it between two
- * steps is the last row alone, so a key may have a million versions. For one thread.
+ * Scans the noncurrent versions, each with its rank among its key's versions. Only the last position is retained
+ * between steps, so a key may have a million versions. Not thread-safe.
  */
 public final class PlacedVersions implements RemoteCalls.Cursor {
     private byte[] key = new byte[0];

@@ -21,14 +21,17 @@ import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import org.jspecify.annotations.Nullable;
 
-/** What proved each remote object first and last. Beside their own rows, since readers of objects need none of it. */
+/**
+ * The first and latest verification of each remote object. It is separate from the pack table because object reads do
+ * not need it.
+ */
 final class ProofTable {
     private static final String SELECT = "SELECT " + PackTable.COLUMNS
             + ", f.pack, f.kind, f.value, f.first, f.grade, f.at, f.doubt, f.since, f.crc"
             + " FROM pack p JOIN proof f ON f.pack=p.id ";
-    /** Where the columns of this table begin. */
+    /** The index of this table's first column in the joined query. */
     private static final int FIRST = 9;
-    /** Versions that one read looks at, so that it is short. */
+    /** This limit keeps each read transaction short. */
     private static final int WALKED = 2000;
 
     private static final List<Grade> GRADES = List.of(Grade.values());
@@ -36,7 +39,7 @@ final class ProofTable {
 
     private ProofTable() {}
 
-    /** What proved it when it came to stand there. */
+    /** Records the verification of a newly uploaded pack. */
     static void insert(Transaction tx, long pack, Evidence first) {
         store(tx, pack, first, new Proof(Grade.DIGEST, first.at(), Optional.empty()));
     }
@@ -85,7 +88,7 @@ final class ProofTable {
         return file.one(SELECT + "WHERE p.id=?", ProofTable::read, id);
     }
 
-    /** All of a version is in one remote object. */
+    /** Finds the single remote object that holds a version. */
     static Optional<Held> holding(Database file, byte[] version) {
         return file.one(SELECT + "WHERE p.id=(SELECT pack FROM metachunk WHERE owner=? AND idx=0)", ProofTable::read,
                 version);
@@ -98,7 +101,9 @@ final class ProofTable {
         return new Outcome.Done();
     }
 
-    /** Versions whose bytes are in doubtful remote objects alone, among the next ones behind a key. */
+    /**
+     * Scans a page of versions after a key, and returns those that depend on a remote object that failed verification.
+     */
     static Unreadable unreadable(Database file, byte[] after) {
         if (doubtful(file, 0, 1).isEmpty()) {
             return new Unreadable(List.of(), Optional.empty());
@@ -124,7 +129,7 @@ final class ProofTable {
         return file.all("SELECT " + versions + " CROSS JOIN metachunk m ON m.owner=v.version AND m.idx=0"
                 + " CROSS JOIN proof f ON f.pack=m.pack WHERE v.key>?1 AND (?2 IS NULL OR v.key<=?2)"
                 + " AND f.doubt IS NOT NULL ORDER BY v.key", reader, after, end.orElse(null)).stream()
-                // A protecting copy has no open intent. Whether its local bytes are intact is for the caller to find out.
+                // A protection copy has no open intent. The caller checks whether the local data is intact.
                 .filter(each -> each.version.value().placement() == VersionRow.Placement.REMOTE
                         || !IntentTable.hasOpen(file, each.version.version()))
                 .map(each -> version(file, each)).toList();

@@ -31,9 +31,9 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
               id INTEGER PRIMARY KEY CHECK (id = 1), target TEXT, keep INTEGER NOT NULL, former_keep INTEGER NOT NULL,
               former_until INTEGER NOT NULL, since INTEGER NOT NULL, point INTEGER, mark INTEGER, seed BLOB,
               crc INTEGER NOT NULL) STRICT""";
-    /** Of a bucket without the row. */
+    /** The settings of a bucket that has no protection row. */
     static final ProtectionRow NONE = new ProtectionRow(null, 0, 0, 0, -1, null, null, null);
-    /** A protected bucket without a history needs one all the same: a restore falls back to versions that were overwritten. */
+    /** A protected bucket always needs some history, because a restore falls back to overwritten versions. */
     private static final long PROTECTED_KEEP = Duration.ofMinutes(10).toMillis();
 
     static ProtectionRow load(Database file, Header header) {
@@ -47,7 +47,7 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
         }).orElse(NONE);
     }
 
-    /** Every write asks, so the header keeps it. */
+    /** Returns the row, which is cached in the header because every write needs it. */
     static ProtectionRow of(Transaction tx) {
         ProtectionRow known = tx.header().protection;
         if (known == null) {
@@ -67,7 +67,7 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
         return since >= 0;
     }
 
-    /** For how long versions are kept now; 0 if they are not. */
+    /** Returns how long replaced versions are currently retained, or 0. */
     long keepAt(long passed) {
         return Math.max(historyAt(passed), target == null ? 0 : PROTECTED_KEEP);
     }
@@ -77,7 +77,10 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
         return Math.max(keep, passed < formerUntil ? formerKeep : 0);
     }
 
-    /** A secondary keeps the primary's length as a former one, which ends unless its own policy confirms it. */
+    /**
+     * Adopts the primary's history length at a secondary. It lapses after promotion unless the site's own policy
+     * confirms it.
+     */
     ProtectionRow inherit(long length) {
         return new ProtectionRow(target, Math.min(keep, length), length, Long.MAX_VALUE, since, point, mark, seed);
     }
@@ -92,7 +95,7 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
         return new ProtectionRow(target, keep, formerKeep, formerUntil, start, null, null, seed);
     }
 
-    /** Whether changes are logged. Those of another site bring their events along. */
+    /** Returns whether this site logs history events itself. Replicated changes carry their own events. */
     static boolean logs(Transaction tx) {
         return tx.header().state == Header.State.OPEN && of(tx).keepAt(tx.passed()) > 0;
     }
@@ -109,7 +112,7 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
         return new ProtectionRow(target, keep, formerKeep, formerUntil, since, time, last, seed);
     }
 
-    /** For when the last backup no longer suffices for any point. */
+    /** Withdraws the recovery point, when the last backup no longer supports one. */
     static void withdrawPoint(Transaction tx) {
         if (of(tx).point != null) {
             of(tx).published(null, null).store(tx);
@@ -141,7 +144,7 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
         }
     }
 
-    /** Has all versions queued for the target again, since those from another site were not. */
+    /** Queues all versions for protection copies again, since replicated versions were never queued. */
     static void restartCopies(Transaction tx) {
         ProtectionRow row = of(tx);
         if (row.exists()) {
@@ -150,7 +153,7 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
         }
     }
 
-    /** A point before the history's start is none: the versions that a restore would fall back to are gone. */
+    /** Publishes a recovery point, unless it precedes the history's start, where the fallback versions are gone. */
     static Outcome publish(Transaction tx, HistoryCommand.PublishRecoveryPoint command) {
         ProtectionRow row = of(tx);
         long point = command.point().toEpochMilli();

@@ -23,10 +23,14 @@ final class ReadTable {
     static final String SCHEMA = """
             CREATE TABLE heat (
               version BLOB PRIMARY KEY, times BLOB NOT NULL, ranged INTEGER NOT NULL, crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""";
-    /** A range that comes within so long after a read is part of that read. */
+    /** A range request within this time of a read counts as part of that read. */
     private static final Duration ONE_READ = Duration.ofHours(1);
 
-    /** @param ranged whether the latest has not asked for the first byte yet */
+    /**
+     * A version's read times, newest first.
+     *
+     * @param ranged whether the latest read has not yet requested the first byte
+     */
     private record Reads(List<Instant> times, boolean ranged) {
         static final Reads NONE = new Reads(List.of(), false);
 
@@ -43,7 +47,10 @@ final class ReadTable {
                 + ",8)>?)";
     }
 
-    /** Goes before a query with {@link #isAfter}: a file gets the table only with its first change after an upgrade. */
+    /**
+     * Returns a query prefix that supplies an empty {@code heat} table if needed. A file gets the table only with its
+     * first change after an upgrade.
+     */
     static String standIn(Database file) {
         return file.hasTable("heat") ? "" : "WITH heat (version, times) AS (VALUES (NULL, NULL)) ";
     }
@@ -52,7 +59,7 @@ final class ReadTable {
         return ByteBuffer.allocate(Long.BYTES).putLong(millis).array();
     }
 
-    /** Latest first. */
+    /** Returns a version's read times, newest first. */
     static Optional<List<Instant>> find(Database file, VersionRow version) {
         return version.lastRead() == null || !file.hasTable("heat")
                 ? Optional.empty()

@@ -26,7 +26,7 @@ import io.spillway.cluster.directory.TieringCommand.RecalledVersion;
 final class RecallCommit {
     /** Bounds the size of one garbage note, since collectors read hundreds at a time. */
     private static final int NOTE_BYTES = 8 << 10;
-    /** The encoded size of a way back without its key. */
+    /** The encoded size of a version's previous location, without its key. */
     private static final int WAY_BACK_BYTES = 170;
 
     private final Transaction tx;

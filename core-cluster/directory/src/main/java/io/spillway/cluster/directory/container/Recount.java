@@ -14,7 +14,7 @@ import io.spillway.cluster.directory.sqlite.LoggedFile;
  * temporary triggers keep the tally right for the keys that have been passed.
  */
 final class Recount {
-    /** About a millisecond, for which writers wait. */
+    /** Counting this many rows blocks writers for about a millisecond. */
     private static final int PAGE = 2000;
     /** Sorts after every key in UTF-8. */
     private static final String END = "x'ff'";
@@ -27,7 +27,7 @@ final class Recount {
         this.file = file;
     }
 
-    /** What the header's figures lack. */
+    /** Returns the actual usage minus the usage stored in the header. */
     Usage missing() {
         try {
             int _ = file.write(writer -> {

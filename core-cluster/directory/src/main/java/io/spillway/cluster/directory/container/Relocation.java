@@ -23,18 +23,21 @@ import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.container.PackTable.Share;
 import io.spillway.cluster.directory.container.VersionRow.Placement;
 
-/** What a step of a transition does to a version's locations, with the garbage note and the change that go with it. */
+/** Updates a version's locations for each step of a transition, and writes the matching garbage note and change. */
 final class Relocation {
-    /** How long a protecting copy stays after another has replaced it: as long as backups that point to it. A commit carries no graces. */
+    /**
+     * A replaced protection copy stays as long as the backups that reference it. This is a constant because a commit
+     * carries no grace period.
+     */
     private static final Duration REPLACED_COPY = Duration.ofDays(30);
 
     private Relocation() {}
 
     /**
-     * A version stands in a target.
+     * The result of committing a version to a target.
      *
-     * @param change that says so
-     * @param former where it was before, if that was another target
+     * @param change the position of the logged change
+     * @param former the previous location, if it was another target
      */
     record Tiered(long change, Optional<Former> former) {}
 
@@ -48,10 +51,10 @@ final class Relocation {
     }
 
     /**
-     * Points a version at a pack, which counts its versions by itself: besides its local bytes, or instead of another target,
-     * which keeps its copy until the release.
+     * Points a version at a pack. Its local data or previous location stays until the release. The caller updates the
+     * pack's reference count.
      *
-     * @param places of its metachunks there, in order
+     * @param places the metachunks' positions in the pack, in order
      */
     static Tiered toTarget(Transaction tx, VersionRow version, List<MetachunkTable.Stored> metachunks, long pack,
             List<PackEntry> places,
@@ -77,29 +80,29 @@ final class Relocation {
                 places);
     }
 
-    /** The copy in the new target did not stand up to its second proof, and the former one is still there. */
+    /** Reverts a version to its previous target, after the new location failed its second verification. */
     static void backToFormer(Transaction tx, VersionRow version, Former former, Graces graces) {
         GarbageTable.noteShare(tx, version.raw(), Optional.empty(),
                 tx.after(graces.remote()));
         PackTable.comeBack(tx, former.pack(), Share.of(former.places()));
         MetachunkTable.setRemote(tx, version.raw(), former.pack(), former.places());
-        // One of two copies may be in another target than it was.
+        // One of two mirrors may have moved to another target since.
         VersionTable.place(tx, version, Placement.REMOTE, PackTable.get(tx.file(), former.pack()).object().target(),
                 former.storageClass());
         tx.record(Change.Kind.TIERED, version);
     }
 
-    /** Lets the local bytes go. */
+    /** Releases a version's local data. */
     static void toRemote(Transaction tx, VersionRow version, Movement.Tier tier) {
         toRemote(tx, version, tier.target(), tier.storageClass());
     }
 
-    /** Points a version whose local bytes are lost at those that it came back from. */
+    /** Points a version whose local data is lost at the pack from which it was recalled. */
     static void backToRemote(Transaction tx, VersionRow version, long pack, WayBack wayBack) {
         PackTable.addShare(tx, pack, Share.of(wayBack.entries()));
         UnprotectedTable.remove(tx, version.raw());
         MetachunkTable.setRemote(tx, version.raw(), pack, wayBack.entries());
-        // One of two copies may have moved to another target since.
+        // One of two mirrors may have moved to another target since.
         toRemote(tx, version, PackTable.get(tx.file(), pack).object().target(), wayBack.storageClass());
     }
 
@@ -117,7 +120,7 @@ final class Relocation {
         tx.record(Change.Kind.RELEASED, version);
     }
 
-    /** The chunks of each metachunk that a recall has brought. */
+    /** Returns the chunk replicas that a recall has written for each metachunk. */
     static List<List<ChunkReplica>> chunks(Transaction tx, Fetched fetched) {
         return fetched.replicas().isEmpty()
                 ? MetachunkTable.of(tx.file(), Ids.raw(new WriteId(fetched.writeId()))).stream()
@@ -160,7 +163,7 @@ final class Relocation {
             VersionTable.place(tx, version, Placement.BOTH, version.value().target(), null);
             tx.record(Change.Kind.RECALLED, version);
         } else {
-            // Until the next round, a restore takes the way back.
+            // Until the next protection copy is made, a restore reads the previous location.
             localOnly(tx, version, tx.commitTime());
         }
     }
@@ -170,14 +173,14 @@ final class Relocation {
         return version.value().target() != null && version.value().target().equals(ProtectionRow.of(tx).target());
     }
 
-    /** Gives up a protecting copy. */
+    /** Drops a version's protection copy. */
     static void dropCopy(Transaction tx, VersionRow version, Graces graces) {
         GarbageTable.noteShare(tx, version.raw(), Optional.empty(), tx.after(graces.remote()));
         MetachunkTable.forgetRemote(tx, version.raw());
         localOnly(tx, version, 0);
     }
 
-    /** The remote copy did not stand up to its second proof, or is not wanted: the local bytes are all there is. */
+    /** Makes a version local-only again, because its upload failed the second verification or is no longer wanted. */
     static void revoke(Transaction tx, VersionRow version, Movement.Tier tier, Graces graces) {
         WayBack wayBack = wayBack(tx, version, tier.storageClass());
         GarbageTable.noteShare(tx, version.raw(), Optional.of(wayBack), tx.after(graces.remote()));
@@ -190,25 +193,29 @@ final class Relocation {
                 storageClass, places(tx, version));
     }
 
-    /** Where each metachunk stands in the target. */
+    /** Returns each metachunk's position in its remote object. */
     private static List<PackEntry> places(Transaction tx, VersionRow version) {
         return MetachunkTable.of(tx.file(), version.raw()).stream()
                 .map(metachunk -> switch (metachunk.location()) {
                     case Location.Remote(RemoteCopy copy) -> copy;
                     case Location.Both(var _, RemoteCopy copy) -> copy;
                     case Location.Near _ -> throw new IllegalStateException(
-                            "version " + version.version() + " leaves a target without having been there");
+                            "version " + version.version() + " has no remote location");
                 }).map(copy -> new PackEntry(copy.offset(), copy.stored())).toList();
     }
 
-    /** @param since from when on a restore could not bring it back; 0 if no restore could */
+    /**
+     * Marks a version as local-only, and queues it for protection.
+     *
+     * @param since from when a restore could not recover it; 0 if no restore could
+     */
     private static void localOnly(Transaction tx, VersionRow version, long since) {
         UnprotectedTable.addLocal(tx, version, since);
         VersionTable.place(tx, version, Placement.LOCAL, null, null);
         tx.record(Change.Kind.RECALLED, version);
     }
 
-    /** What a state that is given up, or tried again, leaves behind becomes garbage notes. */
+    /** Records the leftovers of an abandoned or retried attempt as garbage. */
     static void leave(Transaction tx, Intent intent) {
         switch (intent.state()) {
             case TransitionState.Uploading(var attempt, var uploadId) -> noteAttempt(tx, intent, attempt, uploadId);
@@ -216,9 +223,9 @@ final class Relocation {
             case TransitionState.Verified verified -> noteAttempt(tx, intent, verified.attempt(), Optional.empty());
             case TransitionState.Fetching fetching -> giveUpWrite(tx, fetching.writeId(), List.of());
             case Fetched fetched -> giveUpWrite(tx, fetched.writeId(), fetched.replicas());
-            // A version that went took its committed intent along, and noted its remote object itself.
+            // Deleting a version deletes its committed intent and records its remote object as garbage.
             case TransitionState.Planned _,Committed _,TransitionState.Released _,TransitionState.Recalled _,TransitionState.Abandoned _ -> {
-                // Nothing is left.
+                // These states leave no garbage.
             }
         }
     }
@@ -230,7 +237,7 @@ final class Relocation {
         }
     }
 
-    /** Chunks that were staged under the write are noted by it, so only those that the intent names are noted here. */
+    /** Aborts a recall's write, which makes its staged chunks garbage, and records the given chunks as garbage too. */
     static void giveUpWrite(Transaction tx, String writeId, List<ChunkReplica> named) {
         WriteId write = new WriteId(writeId);
         WriteTable.abandon(tx, write);

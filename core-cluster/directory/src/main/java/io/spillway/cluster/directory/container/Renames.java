@@ -100,7 +100,7 @@ final class Renames {
                 && file.one("SELECT 1 FROM renamed LIMIT 1", _ -> true).isPresent();
     }
 
-    /** Needs a file of level 24. */
+    /** Returns the original and current keys of a renamed version. The file must be at level 24 or higher. */
     static Optional<Keys> find(Database file, VersionId version) {
         return file.one("SELECT version, origin, key, crc FROM renamed WHERE version=?", row -> {
             row.begin();

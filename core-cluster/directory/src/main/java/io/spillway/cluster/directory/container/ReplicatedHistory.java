@@ -19,9 +19,9 @@ import io.spillway.cluster.directory.sqlite.Database;
  * its events alone, so a rollback reports it as gone.
  */
 final class ReplicatedHistory {
-    /** What an encoded event takes besides its key and its earlier attributes. */
+    /** The size of an encoded event, without its key and earlier attributes. */
     private static final int EVENT_BYTES = 96;
-    /** Enough for the access keys that make a wave, in a few KiB. */
+    /** This many rows cover the access keys behind a wave of changes, and take a few KiB. */
     private static final int MAX_ACTIVITY_ROWS = 64;
     private static final int PAGE = 256;
     private static final HistoryNotes<Replica> REPLICA = new HistoryNotes<>("replica", Replica.class);
@@ -101,10 +101,10 @@ final class ReplicatedHistory {
     }
 
     /**
-     * Takes the history of a section, before its items.
+     * Applies the history of a section, before its items.
      *
-     * @param lists whether the section belongs to a full listing, which leaves changes out
-     * @return whether the versions that the section replaces are to be set aside
+     * @param lists whether the section belongs to a full listing, which omits changes
+     * @return whether replaced versions must be moved into the history
      */
     static boolean take(Transaction tx, Section section, boolean lists) {
         if (!HistoryNotes.exist(tx)) {

@@ -21,7 +21,7 @@ final class ReplicatedRenames {
      */
     static void apply(Transaction tx, Section section, Consumer<VersionRow> evict, Consumer<ObjectKey> changed) {
         record Moved(VersionRow row, ObjectKey origin) {}
-        // All leave their slots first, because they may have swapped keys.
+        // All versions leave their slots first, because they may have swapped keys.
         List<Moved> moved = new ArrayList<>();
         for (Section.Renamed wanted : wanted(tx, section)) {
             VersionTable.kept(tx.file(), wanted.origin(), wanted.version())
@@ -44,7 +44,7 @@ final class ReplicatedRenames {
         }
     }
 
-    /** Includes versions that only this site has renamed, as a former primary. */
+    /** Lists the renames to apply, including the reversal of those that only this site made as a former primary. */
     private static List<Section.Renamed> wanted(Transaction tx, Section section) {
         List<Section.Renamed> wanted = new ArrayList<>(section.renamed().orElse(List.of()));
         boolean renamedHere = Renames.any(tx.file());

@@ -9,7 +9,7 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
-/** How far policies have looked at the versions of this file: the bucket's own one, and its lifecycle configuration. */
+/** The evaluation checkpoints of the bucket's policy and of its lifecycle configuration. */
 final class ReviewTable {
     private ReviewTable() {}
 

@@ -25,14 +25,14 @@ import io.spillway.cluster.directory.sqlite.RuleBrokenException;
 
 /** Returns keys to what they were, by moving rows between the tables of versions. No bytes move. */
 final class Rollbacks {
-    /** A rollback can be undone for so long, even if the history is shorter or off. */
+    /** A rollback can be undone for this long, even if the history is shorter or off. */
     private static final long UNDO = Expiry.KEPT.toMillis();
-    /** What a rule had expired is exempt from rules for so long, as after an undelete. */
+    /** A restored version that a rule had expired is exempt from rules for this long, as after an undelete. */
     private static final Duration EXEMPT = Duration.ofDays(30);
 
-    /** More than the rollbacks that can be open at once. */
+    /** This exceeds the number of rollbacks that can run at once. */
     private static final int COUNTED_JOBS = 32;
-    /** By the position at which the job was planned. */
+    /** Each job's change counts, keyed by the position at which it was planned. */
     private static final HistoryNotes<Counted> COUNTS = new HistoryNotes<>("rollback", Counted.class);
 
     record Counted(String job, History.Changed changed) {}
@@ -106,7 +106,7 @@ final class Rollbacks {
             tx.record(Change.Kind.MARKER, FormerTable.mark(tx, state.key(), marker), current);
         } else if (current.isPresent()
                 && !current.map(VersionRow::version).equals(state.current().map(VersionRow::version))) {
-            // Policies have not seen it for a while.
+            // Mark the version as touched, so that policies evaluate it again.
             current.get().touched(tx).update(tx);
         }
         state.edit().ifPresent(before -> {

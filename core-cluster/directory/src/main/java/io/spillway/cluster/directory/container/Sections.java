@@ -37,21 +37,21 @@ import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.container.VersionRow.Placement;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** Reads what another site is told next, all of it on one state of the file. */
+/** Builds the next replication section for the peer site from one consistent state of the file. */
 final class Sections {
-    /** Of changes and of slots looked at for one section. */
+    /** The maximum number of changes, and of slots, read for one section. */
     private static final int ROWS = 1_000;
-    /** What the names and values of a plain object take, without its key and bytes, and with every checksum that there is. */
+    /** The encoded size of a plain object with all checksums, without its key and data. */
     private static final int PLAIN = 1_000;
-    /** Objects whose bytes go before the section; so many are sent side by side. */
+    /** This many objects are sent in parallel before a section, whatever their size. */
     private static final int APART = 8;
-    /** What a metachunk takes that is told before the section. */
+    /** The encoded size of a metachunk description that is sent before the section. */
     private static final int OUTLINE = 1_200;
-    /** Left free in the follower's log entry, which also says where an object's bytes are there. */
+    /** Space reserved per object in the follower's log entry for the object's location there. */
     private static final int ARRIVAL = 300;
-    /** Writes that an initial sync will list anyway take at most one part in so many of a section's own bytes. */
+    /** Writes that the initial sync will list anyway take at most an eighth of a section. */
     private static final int REPEATED_SHARE = 8;
-    /** Ends a stretch before its first slot. */
+    /** A mark that ends a key range before its first slot. */
     private static final Mark START = new Mark(new ObjectKey("\u0001"), 0);
 
     private final Database file;
@@ -62,12 +62,12 @@ final class Sections {
     private final Set<Place> told = new HashSet<>();
     private final Map<VersionId, Section.Renamed> renamed = new LinkedHashMap<>();
     private final boolean hasRenames;
-    /** Whether some slots lack bytes here, too: this site was chosen before they came. */
+    /** Whether some slots lack their data here too, because this site was promoted before it arrived. */
     private final boolean late;
-    /** Whether remote objects stay as long as the follower may point to them. Otherwise it gets no pointer. */
+    /** Whether remote objects are retained while the follower references them. If not, it is sent no pointers. */
     private final boolean points;
     private int bytes;
-    /** Of objects whose bytes go before the section. */
+    /** The total size and number of the objects whose data is sent before the section. */
     private long apartBytes;
     private int apart;
     private Optional<Mark> omitsAfter = Optional.empty();
@@ -85,7 +85,7 @@ final class Sections {
                 .anyMatch(each -> each.name().equals(ask.follower()) && each.points() && !each.dropped());
     }
 
-    /** The next section; empty if the follower has everything, or is none. */
+    /** Returns the next section, or empty if the follower is up to date or unknown. */
     static Optional<Section> next(Database file, Ask ask) {
         // A log entry holds half as much again as the follower asks for. A long last item or the settings can exceed that.
         for (int most = ask.most();; most /= 2) {
@@ -105,7 +105,7 @@ final class Sections {
         }
     }
 
-    /** The object that a slot holds, for a site that lacks it; empty if none is here, or not a sound one. */
+    /** Returns a slot's version for a site that lacks it, or empty if it is missing or damaged. */
     static Optional<Item.Version> lend(Database file, ObjectKey key, VersionId slot) {
         Ask all = new Ask("", StreamRow.standing(file, Header.load(file)), List.of(), Map.of(), Map.of(),
                 Integer.MAX_VALUE, 0, Optional.empty());
@@ -122,12 +122,12 @@ final class Sections {
         }
         long from = ask.there().position();
         if (header.state == Header.State.FOLLOWING && !StreamRow.load(file).whole()) {
-            // What was never here whole is no measure for anybody.
+            // A replica that never finished its initial sync cannot be a source.
             return Optional.empty();
         }
         if ((from > 0 || ask.there().whole()) && from >= header.lastChange) {
-            // The other site may have written on by itself, and as much as this one. It says so when it is asked to go on. Or it has not
-            // heard yet that the writes went over, since nothing was written here.
+            // An empty section lets the peer detect that it has diverged, or tells it of a failover after which nothing
+            // was written here.
             List<Epoch> epochs = ChangeTable.allEpochs(file);
             if (Section.common(ask.there().epochs(), epochs) < from
                     || from == header.lastChange && !ask.there().epochs().equals(epochs)) {
@@ -171,8 +171,9 @@ final class Sections {
     }
 
     /**
-     * An initial sync sends a new key twice: as a change, and when its listing gets there. Under writes at half the link's rate the
-     * listing would never reach the end, so a burst of such writes is left to it. Deletes are not: a deleted bucket is not listed.
+     * Adds a changed slot, but leaves a burst of writes ahead of the initial sync to its listing. Otherwise new keys
+     * are sent twice, and writes at half the link's rate would keep the sync from finishing. Deletes are always sent,
+     * because a deleted bucket is not listed.
      */
     private void tellChanged(Change.Kind kind, ObjectKey key, VersionId slot) {
         Optional<Mark> listed = ask.there().seeded();
@@ -196,7 +197,10 @@ final class Sections {
                 history.upTo(to));
     }
 
-    /** Lists slots behind a mark, as many as there is room for, and those that the other site is to keep as they are. */
+    /**
+     * Adds as many slots after a mark as fit, plus the slots in that range that await data, which the peer must leave
+     * unchanged.
+     */
     private Stretch page(Optional<Mark> after) {
         Stretch stretch = new Stretch(after, tellRows(after));
         if (late) {
@@ -212,7 +216,7 @@ final class Sections {
         return Arrays.compareUnsigned(one.utf8(), other.utf8());
     }
 
-    /** Answers the last slot that was told; empty if that is the last of all. */
+    /** Adds slots after a mark. Returns the last one added, or empty at the end of the container. */
     @SuppressWarnings("ReferenceEquality") // tests the position in the list
     private Optional<Mark> tellRows(Optional<Mark> after) {
         List<VersionRow> rows = after.isEmpty()
@@ -242,7 +246,7 @@ final class Sections {
         if (told.add(new Place(key, slot))) {
             Item item = late && StreamRow.isLate(file, key, slot)
                     ? new Item.Late(key, slot,
-                            "neither site has it whole: the one that takes the writes never got its bytes")
+                            "neither site has the complete object: the primary never received its data")
                     : row.map(this::item).orElseGet(() -> new Item.Gone(key, slot));
             items.add(item);
             bytes += sizeOf(item);
@@ -260,8 +264,8 @@ final class Sections {
     }
 
     /**
-     * Tells where the versions went that left a key, and those that left their new keys in turn. The follower would otherwise delete
-     * them, and lack them until a later section. Past the bound that does happen, and their bytes are sent again.
+     * Adds the renames away from a key, transitively, so that the follower moves those versions instead of deleting
+     * them. Beyond the size limit it does delete them, and their data is sent again.
      */
     private void tellDepartures(ObjectKey key) {
         long bound = bytes + ask.most() / 4L;
@@ -276,12 +280,15 @@ final class Sections {
         }
     }
 
-    /** Nothing of a section is there before all its bytes are, so it does not wait for many large objects. */
+    /**
+     * Returns whether the section is full. It is applied only after all its data arrives, so it must not include many
+     * large objects.
+     */
     private boolean isFull() {
         return bytes >= ask.most() || apart >= APART && apartBytes >= Math.max(ask.most(), ask.data());
     }
 
-    /** At most so many bytes, as a message. Most objects are plain, and need not be encoded for it. */
+    /** Returns an upper bound on an item's encoded size. Plain objects are estimated without encoding. */
     private static int sizeOf(Item item) {
         return item instanceof Item.Version version && version.head().attributes().equals(ObjectAttributes.NONE)
                 && version.pointer().isEmpty() && version.origin().isEmpty() && version.head().partSizes().isEmpty()
@@ -313,7 +320,7 @@ final class Sections {
                 Optional.ofNullable(row.lastRead()).map(Instant::ofEpochMilli), ReadTable.find(file, row));
     }
 
-    /** Where the bytes are, if they are in a target alone that the follower reads too. */
+    /** Returns the location of a remote-only version, if the follower can read its target. */
     private Optional<Pointer> pointer(VersionRow row) {
         if (!points || row.value().placement() != Placement.REMOTE
                 || !ask.readable().containsKey(String.valueOf(row.value().target()))) {
@@ -328,7 +335,7 @@ final class Sections {
                                 .map(move -> IntentCommands.at(move, new Planned()))));
     }
 
-    /** A small body is one block. */
+    /** Verifies the checksum of an inline body, which is a single block. */
     private static boolean isSound(Metachunk small) {
         return ByteBuffer.wrap(small.blocks().bytes()).getInt() == Digests
                 .crc32c(ByteBuffer.wrap(((Location.Inline) small.location()).bytes().bytes()));

@@ -41,7 +41,9 @@ final class SettingTable {
         return new Outcome.Done();
     }
 
-    /** Takes those of another site. {@link StreamCommand.TakeSection} needs level 24 if it carries any. */
+    /**
+     * Replaces the documents with the other site's. {@link StreamCommand.TakeSection} needs level 24 if it carries any.
+     */
     static void replace(Transaction tx, Map<String, String> documents) {
         if (tx.header().level.isAtLeast(FormatLevel.V24)) {
             tx.header().newDocuments = true;

@@ -14,8 +14,8 @@ import io.spillway.cluster.directory.Section.Stretch;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
- * What consecutive slots hold, as one number that is the same at two sites if everything that clients see is. Where the bytes are
- * and when they were read last is each site's own affair. The bytes themselves are in it by their checksums.
+ * A digest of consecutive version slots, which is equal at two sites if everything that clients see is equal. It covers
+ * data by its checksums, and excludes locations and read times.
  */
 final class SlotDigest {
     private static final int PAGE = 500;
@@ -31,7 +31,7 @@ final class SlotDigest {
         sha256 = Digests.sha256();
     }
 
-    /** Of so many slots behind a mark. */
+    /** Digests up to {@code limit} slots after a mark. */
     static Check of(Database file, Optional<Mark> after, int limit) {
         SlotDigest digest = new SlotDigest();
         List<VersionRow> rows = slots(file, after, limit);
@@ -41,7 +41,7 @@ final class SlotDigest {
                         rows.size() < limit ? Optional.empty() : Optional.of(Sections.mark(rows.getLast()))));
     }
 
-    /** Of all slots in a stretch. */
+    /** Digests all slots in a key range. */
     static Check of(Database file, Stretch stretch) {
         SlotDigest digest = new SlotDigest();
         Optional<Mark> after = stretch.after();
@@ -109,7 +109,7 @@ final class SlotDigest {
         });
     }
 
-    /** Each field with its length, so that no two slots read as one. */
+    /** Hashes a field with a length prefix, so that field boundaries are unambiguous. */
     private void add(byte[] field) {
         sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(field.length).array());
         sha256.update(field);

@@ -43,7 +43,7 @@ import io.spillway.cluster.directory.container.MetachunkTable.Extent;
 import io.spillway.cluster.directory.container.VersionRow.Placement;
 import io.spillway.cluster.directory.container.VersionRow.Shelf;
 
-/** A container that takes its changes from another site, and how it comes to do so or ends it. */
+/** Applies site replication to a container: sections, demotion, rewind and promotion. */
 final class StreamCommands {
     private static final int PAGE = 500;
 
@@ -52,7 +52,7 @@ final class StreamCommands {
     private final Map<VersionId, Arrived> arrived;
     private final Set<ObjectKey> changed = new LinkedHashSet<>();
     private StreamRow stream;
-    /** Present while a section is taken whose replaced versions go into the history. */
+    /** Present while applying a section whose replaced versions go into the history. */
     private Optional<SectionHistory> history = Optional.empty();
 
     private StreamCommands(Transaction tx, List<Arrived> arrived, Graces graces, StreamRow stream) {
@@ -62,7 +62,7 @@ final class StreamCommands {
         this.stream = stream;
     }
 
-    /** Whatever comes of it, the answer says where the container stands. */
+    /** Applies a section if it matches the container's position. It always returns the replication progress. */
     static Outcome take(Transaction tx, TakeSection command) {
         StreamRow stream = StreamRow.load(tx.file());
         if (tx.header().state == Header.State.FOLLOWING && fits(tx, command.section(), stream)) {
@@ -73,25 +73,25 @@ final class StreamCommands {
 
     private static boolean fits(Transaction tx, Section section, StreamRow stream) {
         boolean next = section.from() == tx.header().lastChange;
-        // What is listed again to a container that has it all mends a difference.
+        // A range sent to a fully synced container repairs a difference.
         boolean listed = section.stretch().flatMap(Stretch::after)
                 .map(after -> stream.whole() || after.equals(stream.seeded())).orElse(true);
-        // After a lost answer, the listing is further here than the other site believes.
+        // After a lost response, the initial sync is further along than the sender believes.
         boolean getsOmitted = section.omitsAfter().map(mark -> mark.equals(stream.seeded())).orElse(true);
-        // An empty container has no past of its own.
+        // An empty container cannot have diverged.
         return next && listed && getsOmitted && !isKept(tx) && (section.from() == 0
                 || section.from() <= Section.common(ChangeTable.allEpochs(tx.file()), section.epochs()));
     }
 
     /**
-     * Whether the other site may have deleted objects because this one has them. What it sent before, and gave up waiting for, may
-     * come only now. It is told that in the log's order, so nothing passes the proof of a copy.
+     * Returns whether this replica is frozen, because the other site may have deleted objects in reliance on it. A
+     * timed-out section may still arrive; checking in log order keeps it from changing a verified replica.
      */
     private static boolean isKept(Transaction tx) {
         return ChangeTable.keepsCopy(tx.file(), Section.SITE);
     }
 
-    /** This container was chosen before the bytes had come, and takes writes itself by now. The site that follows gets the slot again. */
+    /** Applies a version whose data arrived only after this site's promotion. The slot is then replicated again. */
     static Outcome takeLate(Transaction tx, TakeLate command) {
         Item.Version version = command.version();
         boolean hasOtherKey = Renames.follow(tx.file(), version.version())
@@ -130,7 +130,8 @@ final class StreamCommands {
         boolean whole = mends
                 || section.stretch().map(stretch -> stretch.last().isEmpty()).orElse(stream.whole());
         if (stream.whole() && !whole) {
-            // The other site's log was cut. And unless all comes, this one takes no writes that would end the choice.
+            // The peer's change log was truncated, and no promotion can close the current divergence before the resync
+            // finishes.
             ExpiryBrake.endChoice(tx);
         }
         Mark seeded = whole
@@ -247,7 +248,7 @@ final class StreamCommands {
                                 && event.change() == next.stamp());
     }
 
-    /** As most are; then it takes its place at once. */
+    /** Returns whether the version is its key's newest, as most are. If so, the current version is made noncurrent. */
     private boolean isLatest(Item.Version version) {
         Optional<VersionRow> current = VersionTable.narrow(tx.file(), version.key(), null);
         boolean latest = Stream.concat(current.stream(), FormerTable.latest(tx.file(), version.key()).stream())
@@ -258,17 +259,17 @@ final class StreamCommands {
         return latest;
     }
 
-    /** Whether a version that is here need not be moved: what the other site has in a target is there for this one too. */
+    /** Returns whether a version's location at this site already matches its location at the sender. */
     private boolean standsAsThere(Item.Version version, VersionRow row) {
         boolean remote = row.value().placement() == Placement.REMOTE;
         return version.metachunks() == 0 || version.pointer()
                 .map(pointer -> remote && PackTable.get(tx.file(), MetachunkTable.pack(tx.file(), row.raw())).object()
                         .equals(pointer.object()))
-                // What this site reads from a target of its own stays there, unless the other one has sent the bytes.
+                // A version in this site's own target stays there, unless the peer has sent its data.
                 .orElse(!remote || version.body().isEmpty() && !arrived.containsKey(version.version()));
     }
 
-    /** Points a version at other bytes than those that it has here, which become garbage. */
+    /** Replaces a version's data location, and records the old data as garbage. */
     private VersionRow replaceBytes(Item.Version version, VersionRow row) {
         if (row.value().placement() != Placement.LOCAL) {
             // After a recall at the other site, a restore without the volumes can still read the pack.
@@ -286,13 +287,13 @@ final class StreamCommands {
         return VersionTable.kept(tx.file(), version.key(), version.version()).orElseThrow();
     }
 
-    /** Whether the bytes are in the item, or where it points, and others have to come before. */
+    /** Returns whether the item needs no data or metachunks to be sent beforehand. */
     private static boolean isWhole(Item.Version version) {
         return version.metachunks() == 0 || version.body().isPresent()
                 || version.pointer().isPresent() && version.metachunks() == 1;
     }
 
-    /** Answers why the bytes of a version are not here as they should be. */
+    /** Stages and verifies a version's received data, and returns the reason if it is missing or wrong. */
     private Optional<String> misfit(Item.Version version) {
         if (isWhole(version)) {
             return Optional.empty();
@@ -307,19 +308,19 @@ final class StreamCommands {
         if (WriteTable.refuseCommit(WriteTable.state(tx.file(), bytes.write())).isPresent()
                 || !extent.isWhole(version.head().storedSize())
                 || extent.inFiles() != (version.pointer().isPresent() ? 0 : extent.count())
-                // Places that were told before it moved on are those of another remote object.
+                // Positions sent before the version moved belong to another remote object.
                 || version.pointer().filter(pointer -> !MetachunkTable.beginsWith(tx.file(), from, pointer.first()))
                         .isPresent()
                 || !Arrays.equals(ObjectCommands.digest(MetachunkTable.blocks(tx.file(), from)),
                         Ids.digest(version.digest()))) {
-            // The sweep finds their files.
+            // The orphan sweep deletes their chunk files.
             MetachunkTable.delete(tx, from);
             return Optional.of("other bytes have come than the other site has");
         }
         return Optional.empty();
     }
 
-    /** Gives the version its bytes, which are in the command, or came before, or are in a target. */
+    /** Attaches a version's data, which is inline, was received beforehand, or is in a target. */
     private void placeBytes(Item.Version version) {
         byte[] id = Ids.raw(version.version());
         if (isWhole(version)) {
@@ -355,7 +356,7 @@ final class StreamCommands {
         }
     }
 
-    /** Answers false if the version has to stay. */
+    /** Removes a slot's version. Returns false if it is locked. */
     private boolean remove(Optional<VersionRow> slot) {
         Optional<VersionRow> held = unlessRescued(slot);
         if (held.filter(this::isLocked).isPresent()) {
@@ -375,7 +376,10 @@ final class StreamCommands {
         return true;
     }
 
-    /** Only a clock or a defect can have removed such a version at the other site, so a person has to know of it. */
+    /**
+     * Returns whether compliance retention protects a version, and if so flags it for an operator. Only a wrong clock
+     * or a bug could have deleted it at the other site.
+     */
     private boolean isLocked(VersionRow row) {
         boolean locked = row.value().lock().isCompliant(tx);
         if (locked) {
@@ -384,7 +388,7 @@ final class StreamCommands {
         return locked;
     }
 
-    /** Removes what the other site did not list. */
+    /** Removes the versions in a key range that the section does not list. */
     private void removeOthers(Section section, Stretch stretch) {
         Set<Place> listed = new HashSet<>();
         section.items().forEach(item -> listed.add(new Place(item.key(), item.slot())));
@@ -423,7 +427,7 @@ final class StreamCommands {
         changed.clear();
     }
 
-    /** Has the latest of a key be its current version, unless that is a marker. */
+    /** Makes a key's newest version current, unless it is a delete marker. */
     static void settle(Transaction tx, ObjectKey key) {
         Optional<VersionRow> latest = FormerTable.latest(tx.file(), key);
         Optional<VersionRow> current = VersionTable.narrow(tx.file(), key, null);
@@ -436,7 +440,7 @@ final class StreamCommands {
         }
     }
 
-    /** Takes no more writes but those of the other site, which goes on from where this one stands. */
+    /** Demotes the container to a site replica at its current position. */
     static Outcome stopWriting(Transaction tx, StopWriting command) {
         Header header = tx.header();
         if (header.state == Header.State.OPEN) {
@@ -453,9 +457,8 @@ final class StreamCommands {
     }
 
     /**
-     * Goes back to where another site has taken the writes over. What was written here since is set aside, and every slot that was
-     * changed since waits for what the other site has in it. At position 0 that is everything, and the other site tells all that it
-     * has anyway.
+     * Rewinds to the position of the failover. Later versions are set aside, and each changed slot awaits the primary's
+     * content. At position 0 everything is set aside, and the primary sends all slots anyway.
      */
     static Outcome goBack(Transaction tx, GoBack command) {
         Header header = tx.header();
@@ -522,8 +525,8 @@ final class StreamCommands {
     }
 
     /**
-     * Takes writes from now on, in an epoch of its own. Positions go on behind everything that has come, so that what is
-     * written now is the latest of its key.
+     * Promotes the container to primary in a new epoch. Positions continue after the highest stamp received, so that a
+     * new write is its key's newest.
      */
     static Outcome startWriting(Transaction tx, StartWriting command) {
         Header header = tx.header();
@@ -550,16 +553,16 @@ final class StreamCommands {
             ChangeTable.leave(tx, follower);
             ChangeTable.follow(tx, follower);
         });
-        // What was left behind until now, here or there, is marked so where it is. So this log is for what a person has to decide next.
+        // Each site marks its existing divergent versions as earlier, so this follower covers only the new failover.
         ExpiryBrake.endChoice(tx);
         ChangeTable.leave(tx, Section.SINCE_CHOSEN);
         if (command.follower().isPresent()) {
             ChangeTable.follow(tx, Section.SINCE_CHOSEN);
         }
-        // The site that has written until now may point to whatever is known here, until it says otherwise.
+        // The former primary may reference any pack known here, until it reports otherwise.
         command.follower().filter(_ -> PackTable.isAny(tx.file()))
                 .ifPresent(follower -> ChangeTable.point(tx, follower));
-        // The other site may have written more than has come, so its positions up to there mean other changes.
+        // The former primary may have used positions beyond those replicated, so they are skipped.
         header.lastChange = Math.max(header.lastChange, StreamRow.load(tx.file()).highest());
         return new Outcome.Stands(StreamRow.standing(tx.file(), header));
     }

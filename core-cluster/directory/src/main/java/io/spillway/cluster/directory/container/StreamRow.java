@@ -13,14 +13,15 @@ import io.spillway.cluster.directory.sqlite.Database;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a container has come that takes its changes from another site, and the slots in it that wait for their bytes.
+ * The replication progress of a site replica, and its slots that await data.
  *
- * @param highest the highest stamp that has come: a slot is sent as it is, so it may be ahead of the position
- * @param seeded the last slot of those that were listed; null if none was, or all were
- * @param complete milliseconds
+ * @param highest the highest stamp received; it may be ahead of the position, because slots are sent in their latest
+ *     state
+ * @param seeded the last slot of an initial sync in progress; otherwise null
+ * @param complete the time, in milliseconds, up to which no change is missing
  */
 record StreamRow(long highest, boolean whole, @Nullable Mark seeded, long late, long complete) {
-    /** Nothing has come yet. */
+    /** The state before anything has been replicated. */
     static final StreamRow NEW = new StreamRow(0, false, null, 0, 0);
     private static final String LATE = "SELECT key, slot, reason, since, crc FROM late ";
 
@@ -68,7 +69,7 @@ record StreamRow(long highest, boolean whole, @Nullable Mark seeded, long late, 
         return file.one("SELECT count(*) FROM late", row -> row.number(1)).orElse(0L);
     }
 
-    /** Those that wait, by key, behind one of them. */
+    /** Lists the slots that await data, in key order, after the given one. */
     static List<LateSlot> late(Database file, Optional<LateSlot> after, int limit) {
         return file.all(LATE + "WHERE (key, slot)>(?,?) ORDER BY key, slot LIMIT ?", row -> {
             row.begin();

@@ -8,7 +8,7 @@ import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** The container's own tags. Those of an object stand in its version's row. */
+/** The container's tags. An object's tags are stored in its version's row. */
 final class TagTable {
     private TagTable() {}
 

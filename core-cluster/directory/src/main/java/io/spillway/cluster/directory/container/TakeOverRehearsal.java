@@ -19,18 +19,18 @@ import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** Has a copy of a container's file take the writes, as the file itself would if its site were chosen. */
+/** Rehearses a failover by promoting a snapshot of a container's file and writing to it. */
 public final class TakeOverRehearsal {
     private static final String MD5_OF_NOTHING = "d41d8cd98f00b204e9800998ecf8427e";
 
     private TakeOverRehearsal() {}
 
     /**
-     * Writes an empty object to a copy that nobody else has open.
+     * Writes an empty object to a snapshot, to which it needs exclusive access.
      *
-     * @param site that takes the writes
-     * @param version an id that no other object has
-     * @throws DamagedFileException if the copy does not take it
+     * @param site the site to promote
+     * @param version an unused version ID
+     * @throws DamagedFileException if the write fails
      */
     public static void run(Path copy, ClusterId site, VersionId version, Graces graces) {
         ObjectKey key = new ObjectKey("spillway-rehearsal-" + version.value());
@@ -47,14 +47,14 @@ public final class TakeOverRehearsal {
             header.store(file);
             file.update("COMMIT");
             if (VersionTable.current(file, key).filter(found -> found.version().equals(version)).isEmpty()) {
-                throw new DamagedFileException("what is written to a copy of it cannot be read");
+                throw new DamagedFileException("a test write to a snapshot of its metadata could not be read back");
             }
         }
     }
 
     private static void require(Outcome outcome) {
         if (outcome instanceof Outcome.Refused(var refusal)) {
-            throw new DamagedFileException("a copy of it takes no writes: " + refusal.reason());
+            throw new DamagedFileException("a test write to a snapshot of its metadata was refused: " + refusal.reason());
         }
     }
 }

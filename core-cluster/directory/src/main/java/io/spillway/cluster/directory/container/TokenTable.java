@@ -10,7 +10,7 @@ import io.spillway.cluster.directory.Refusal;
 final class TokenTable {
     private static final Duration KEPT = Duration.ofHours(1);
 
-    /** More than one rename adds, so that the table shrinks after a burst. */
+    /** Each rename prunes more rows than it adds, so that the table shrinks after a burst. */
     private static final int TRIMMED_AT_ONCE = 16;
 
     private TokenTable() {}

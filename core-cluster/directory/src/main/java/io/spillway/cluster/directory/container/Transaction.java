@@ -14,12 +14,13 @@ import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
- * One operation's view of the file while it is applied.
+ * The context in which one operation is applied to a file.
  *
- * @param now the operation's time in milliseconds, never before that of an earlier one
- * @param passed the time that locks and graces end by: no later than the operation's, and no clock moves it on
- * @param clock what the proposer's clock said, with which new dates are compared
- * @param origin who asked for it
+ * @param now the log time in milliseconds, which never decreases
+ * @param passed the time that has certainly passed, by which locks and grace periods end; it is at most {@code now},
+ *     and setting a clock does not advance it
+ * @param clock the proposer's clock, with which new dates are compared
+ * @param origin the requester
  * @param imported the date that an imported version or marker had in another system
  */
 record Transaction(Database file, Header header, long now, long passed, long clock, Origin origin,
@@ -28,7 +29,7 @@ record Transaction(Database file, Header header, long now, long passed, long clo
         this(file, header, now, passed, clock, origin, Optional.empty());
     }
 
-    /** Of the appliance's own work, which has nothing to do with locks. */
+    /** Creates a context for internal work that does not depend on lock expiry. */
     Transaction(Database file, Header header, long now) {
         this(file, header, now, now, now, Origin.APPLIANCE);
     }
@@ -37,7 +38,7 @@ record Transaction(Database file, Header header, long now, long passed, long clo
         return new Transaction(file, header, now, passed, clock, other, imported);
     }
 
-    /** The same operation by a clock that is trusted, and that is not ahead of the file's time. */
+    /** Returns this context with a trusted clock time, which must not be ahead of the file's time. */
     Transaction at(long trusted) {
         return new Transaction(file, header, now, trusted, trusted, origin, imported);
     }
@@ -72,8 +73,8 @@ record Transaction(Database file, Header header, long now, long passed, long clo
     }
 
     /**
-     * The date of what is written now. The clock gives it, though the operations' time may still be ahead from a clock that was
-     * wrong; but a clock that shows an earlier time than has certainly passed must not make new objects old.
+     * Returns the date for a new version. It follows the proposer's clock, since log time may be ahead after a clock
+     * fault. It is never before the time that has certainly passed, so a slow clock cannot age new objects.
      */
     Instant date() {
         long date = Math.min(now, Math.max(clock, passed));
@@ -87,12 +88,12 @@ record Transaction(Database file, Header header, long now, long passed, long clo
                 : date().toEpochMilli();
     }
 
-    /** How much less time than that of the operations has certainly passed. */
+    /** Returns how far the time that has certainly passed is behind log time. */
     long lag() {
         return now - passed;
     }
 
-    /** Saturates, so that a grace of "for ever" is a legal one. */
+    /** Returns when a grace period that starts now ends. It saturates, so an unlimited period is allowed. */
     long after(Duration grace) {
         long due = now + grace.toMillis();
         return due < now ? Long.MAX_VALUE : due;
@@ -103,7 +104,7 @@ record Transaction(Database file, Header header, long now, long passed, long clo
         return header.lastChange + 1;
     }
 
-    /** What clients call a version that is written now; empty in a container that never had versions. */
+    /** Returns the public ID of a version written now, or empty if versioning was never enabled. */
     Optional<VersionId> publicId(VersionId version) {
         return switch (header.versioning) {
             case OFF -> Optional.empty();
@@ -112,12 +113,16 @@ record Transaction(Database file, Header header, long now, long passed, long clo
         };
     }
 
-    /** Counts a change of a version, tells the followers, and answers its number. */
+    /** Logs a change of a version, and returns its position. */
     long record(Change.Kind kind, VersionRow version) {
         return record(kind, version, Optional.empty());
     }
 
-    /** @param former what was current until now */
+    /**
+     * Logs a change of a version, and returns its position.
+     *
+     * @param former the previous current version
+     */
     long record(Change.Kind kind, VersionRow version, Optional<VersionRow> former) {
         HistoryLog.changed(this, kind, version, former.isPresent());
         header.lastChange++;
@@ -127,7 +132,7 @@ record Transaction(Database file, Header header, long now, long passed, long clo
         return header.lastChange;
     }
 
-    /** Counts a change of the container itself, or the next backup would leave it out. */
+    /** Logs a change of the container's settings, so that a new backup becomes due. */
     void recordSettings() {
         header.lastChange++;
         if (header.followers > 0) {

@@ -24,7 +24,7 @@ final class UnprotectedTable {
               version BLOB PRIMARY KEY, key BLOB NOT NULL, size INTEGER NOT NULL, time INTEGER NOT NULL,
               standing INTEGER NOT NULL, crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""", """
             CREATE INDEX unprotected_time ON unprotected (standing, time)""");
-    /** Keys of one command: some tens of milliseconds. */
+    /** One command queues this many keys in some tens of milliseconds. */
     private static final int SEEDED_AT_ONCE = 500;
     private static final RowWrite DELETE = RowWrite.delete("unprotected", "version");
 
@@ -60,7 +60,7 @@ final class UnprotectedTable {
         }
     }
 
-    /** The same with a version that has just lost its remote copy. */
+    /** Queues a version regardless of its row's placement, as when it has just lost its remote location. */
     static void addLocal(Transaction tx, VersionRow row, long time) {
         if (ProtectionRow.of(tx).target() != null && tx.header().state == Header.State.OPEN && row.size() > 0) {
             new Entry(row.raw(), row.utf8(), row.size(), time).store(tx, "INSERT OR IGNORE", Standing.WAITING);
@@ -76,7 +76,7 @@ final class UnprotectedTable {
     static void redate(Transaction tx, ClockFault fault) {
         List<Entry> page = page(tx.file(), Standing.WAITING, fault.wrongFrom(), new byte[0], SEEDED_AT_ONCE);
         while (!page.isEmpty()) {
-            // No entry moves forward, so none is met twice.
+            // No entry moves forward in time, so none is visited twice.
             page.forEach(entry -> new Entry(entry.version, entry.key, entry.size,
                     Math.min(entry.time, fault.correct(entry.time))).store(tx, "REPLACE", Standing.WAITING));
             page = page(tx.file(), Standing.WAITING, page.getLast().time, page.getLast().version, SEEDED_AT_ONCE);
@@ -87,7 +87,10 @@ final class UnprotectedTable {
         tx.file().update("DELETE FROM unprotected");
     }
 
-    /** It goes by key, since a version that is replaced meanwhile changes its table but not its key. A rename queues its version. */
+    /**
+     * Queues the next page of existing versions. It scans by key, because a replaced version changes its table but not
+     * its key. A rename queues its own version.
+     */
     static Outcome seed(Transaction tx) {
         ProtectionRow protection = ProtectionRow.of(tx);
         byte[] from = protection.seed();

@@ -35,7 +35,7 @@ import io.spillway.cluster.directory.container.UploadTable.Part;
 
 /** Multipart uploads. A part is a write of its own; completion hands its metachunks over to the new version. */
 final class UploadCommands {
-    /** So long a repeated completion is told apart from one of an upload that never was. */
+    /** For this long, a retried completion can be distinguished from one of an unknown upload. */
     private static final Duration COMPLETED_KEPT = Duration.ofHours(24);
 
     private UploadCommands() {}
@@ -108,7 +108,7 @@ final class UploadCommands {
         return new Outcome.Written(command.version(), tx.date(), tx.publicId(command.version()));
     }
 
-    /** Another version may have followed the one that the upload became. */
+    /** Returns the outcome of a retried completion. The upload's version may no longer be current. */
     private static Outcome repeated(Transaction tx, ObjectKey key, VersionId completed) {
         return VersionTable.narrow(tx.file(), key, completed)
                 .<Outcome>map(found -> new Outcome.Written(completed, found.modified(),
@@ -178,7 +178,7 @@ final class UploadCommands {
         forget(tx, upload);
     }
 
-    /** The same for one that may have been completed after this copy of the file was made: nothing becomes garbage. */
+    /** Removes an upload without recording garbage, because it may have been completed after this backup. */
     static void discardUnheard(Transaction tx, UploadId upload) {
         UploadTable.parts(tx.file(), upload).forEach(part -> WriteTable.giveUpUnheard(tx, part.write()));
         forget(tx, upload);

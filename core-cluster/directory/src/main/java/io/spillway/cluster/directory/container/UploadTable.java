@@ -65,7 +65,7 @@ final class UploadTable {
         tx.file().update("DELETE FROM upload WHERE id=?", Ids.raw(upload));
     }
 
-    /** A part, in order of its number. */
+    /** A stored part. Parts sort by number. */
     @SuppressWarnings("ArrayRecordComponent") // parts are never compared whole, and the array never leaves this package
     record Part(int number, byte[] write, long size, String etag, long modified, int metachunks,
             List<Checksum> checksums, String nonce) implements Comparable<Part> {

@@ -14,7 +14,7 @@ import io.spillway.cluster.api.object.Containers.Versioning;
 final class VersionGaps {
     private static final int SLOTS = 1 << 16;
     private static final long ALL_KEYS = -1;
-    /** The clocks of healthy nodes differ by less. */
+    /** The clocks of healthy nodes differ by less than this many milliseconds. */
     private static final long CLOCK_SKEW = 60_000;
     private static final HistoryNotes<Gap> GAPS = new HistoryNotes<>("gap", Gap.class);
 

@@ -21,15 +21,14 @@ import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.TieringCommand;
 
 /**
- * The lock of a version, as its row keeps it, and the rules by which it is set and holds. A retention is over when its date
- * has come by the time of the log, and as much time has passed as it was to last ({@link Transaction#passed}): so a clock
- * that was set ahead ends none.
+ * A version's stored Object Lock, and the rules for setting and enforcing it. A retention ends only when log time
+ * reaches its date and its duration has really elapsed, so setting a clock ahead ends none.
  *
- * @param ends when so much time will have passed
+ * @param ends the end of the retention, in time that has certainly passed
  */
 record VersionLock(ObjectLock terms, long ends) {
     static final VersionLock NONE = new VersionLock(ObjectLock.NONE, Long.MIN_VALUE);
-    /** In a row, for versions that have one. */
+    /** The encoded size of a lock in a version's row. */
     static final int BYTES = 2 + 2 * Long.BYTES;
     private static final List<Mode> MODES = List.of(Mode.GOVERNANCE, Mode.COMPLIANCE);
     private static final List<LegalHold> HOLDS = List.of(LegalHold.OFF, LegalHold.ON);
@@ -51,7 +50,7 @@ record VersionLock(ObjectLock terms, long ends) {
                 .putLong(ends);
     }
 
-    /** Whether the version must not be removed now, whoever asks. */
+    /** Returns whether the lock forbids deleting the version without a bypass. */
     boolean holds(Transaction tx) {
         return refusal(tx, Bypass.NONE).isPresent();
     }
@@ -68,7 +67,7 @@ record VersionLock(ObjectLock terms, long ends) {
         return terms.hold().filter(LegalHold.ON::equals).isPresent();
     }
 
-    /** Whether nobody at all could have removed the version by now. */
+    /** Returns whether compliance retention is in force. */
     boolean isCompliant(Transaction tx) {
         return binding(tx, Bypass.GOVERNANCE).isPresent();
     }
@@ -80,14 +79,14 @@ record VersionLock(ObjectLock terms, long ends) {
                         : "; the date has come, but less time has passed: the appliance was off, or its clock was set"));
     }
 
-    /** The retention, if it is in force and is not to be passed over. */
+    /** Returns the retention if it is in force and not bypassed. */
     private Optional<Retention> binding(Transaction tx, Bypass bypass) {
         return terms.retention()
                 .filter(retention -> retention.until().toEpochMilli() > tx.now() || ends > tx.passed())
                 .filter(retention -> retention.mode() == Mode.COMPLIANCE || bypass == Bypass.NONE);
     }
 
-    /** Why no version can be locked so now. */
+    /** Returns why the requested lock cannot be set, if it cannot. */
     static Optional<Refusal> refusal(Transaction tx, ObjectLock asked) {
         if (asked.equals(ObjectLock.NONE)) {
             return Optional.empty();
@@ -101,7 +100,7 @@ record VersionLock(ObjectLock terms, long ends) {
                 .map(_ -> new Refusal.RetentionOver());
     }
 
-    /** The lock of a version that is made now: what was asked for, and else what the container says. */
+    /** Returns a new version's lock: the requested one, with the container's default retention as a fallback. */
     static VersionLock ofNew(Transaction tx, ObjectLock asked) {
         ObjectLock.Settings settings = tx.header().locking;
         if (settings == null) {
@@ -113,7 +112,7 @@ record VersionLock(ObjectLock terms, long ends) {
         return new VersionLock(new ObjectLock(retention, asked.hold()), ends(tx, retention));
     }
 
-    /** The lock of a version that comes from another site. How much time has passed is reckoned here. */
+    /** Returns a replicated version's lock. This site measures the elapsed time itself. */
     static VersionLock arrived(Transaction tx, ObjectLock terms) {
         return terms.equals(ObjectLock.NONE) ? NONE : new VersionLock(terms, ends(tx, terms.retention()));
     }
@@ -164,7 +163,7 @@ record VersionLock(ObjectLock terms, long ends) {
                 if (refusal.isPresent()) {
                     return new Outcome.Refused(refusal.get());
                 }
-                // A date that is later by a clock that was set ahead is not yet more time.
+                // With a clock set ahead, a later date must not shorten the remaining duration.
                 long least = before.binding(tx, command.bypass()).isPresent() ? before.ends : Long.MIN_VALUE;
                 after = new VersionLock(terms, Math.max(least, ends(tx, retention)));
             }
@@ -197,7 +196,7 @@ record VersionLock(ObjectLock terms, long ends) {
         return new Outcome.Moved(locked);
     }
 
-    /** A retention that binds can be made longer, and all else of it stays. */
+    /** Refuses to shorten or remove an active retention, or to change its mode. */
     private Optional<Refusal> weakened(Transaction tx, Optional<Retention> other, Bypass bypass) {
         return binding(tx, bypass)
                 .filter(bound -> other.filter(next -> next.mode() == bound.mode()

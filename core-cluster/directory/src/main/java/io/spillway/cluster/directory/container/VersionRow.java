@@ -24,11 +24,10 @@ import io.spillway.cluster.directory.sqlite.RowWrite;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One version or delete marker, without its attributes. Columns of their own have the key and what a policy's conditions select
- * by; the others are in one value, which is read faster than ten.
+ * One version or delete marker, without its attributes. The key and the fields that policies filter on have their own
+ * columns; the rest share one value, which is faster to read.
  *
- * @param touched when something that a policy may ask for last changed; null if nothing has since it was written, and it
- *        has neither tags nor a lock
+ * @param touched when a fact that policies use last changed; null if none has, and the version has no tags or lock
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared, and the arrays never leave this package
 record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Long lastRead, @Nullable Long stays,
@@ -59,8 +58,10 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
         record Former() implements Shelf {}
 
         /**
-         * @param batch those that expired with it
-         * @param kind kept by its place
+         * The table of expired versions.
+         *
+         * @param batch the ID of the batch that the row expired with
+         * @param kind stored by ordinal
          */
         record Expired(long batch, Kind kind) implements Shelf {
             boolean marked() {
@@ -73,7 +74,7 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
             VERSION,
             /** A delete marker, by whose removal the object comes back. */
             MARKER,
-            /** The null version whose place that marker has taken; the brake counts the two once. */
+            /** The null version that an expiry's delete marker replaced. The expiry brake counts the pair once. */
             REPLACED
         }
     }
@@ -82,12 +83,16 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
         return read(row, _ -> Shelf.CURRENT);
     }
 
-    /** @param rest reads and checks the columns behind {@code value} */
+    /**
+     * Reads a row.
+     *
+     * @param rest reads and verifies the columns after {@code value}
+     */
     static VersionRow read(Row row, Row.Reader<Shelf> rest) throws SQLException {
         return read(row, rest, Value::rest);
     }
 
-    /** The same without tags. */
+    /** Reads a current version without decoding its tags. */
     static VersionRow readUntagged(Row row) throws SQLException {
         return read(row, _ -> Shelf.CURRENT, _ -> Tags.NONE);
     }
@@ -110,7 +115,7 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
         return new VersionRow(key, version, size, created, lastRead, stays, touched, Value.read(value, tags), shelf);
     }
 
-    /** The same row with another value, as one that has just changed, for policies. */
+    /** Returns this row with another value, marked as touched for policies. */
     VersionRow with(Transaction tx, Value other) {
         return new VersionRow(utf8, raw, size, created, lastRead, stays, tx.now(), other, shelf);
     }
@@ -123,27 +128,30 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
         return new VersionRow(utf8, raw, size, created, time, stays, tx.now(), value, shelf);
     }
 
-    /** The same row where a person wants it, so that rules leave it there for a while. */
+    /** Returns this row exempted from rules until the given time. */
     VersionRow staying(Transaction tx, Instant until) {
         return new VersionRow(utf8, raw, size, created, lastRead, until.toEpochMilli(), tx.now(), value, shelf);
     }
 
-    /** The same row by another storage policy. No policy's condition asks for that, so the row does not count as touched. */
+    /**
+     * Returns this row with another storage policy. It is not marked as touched, since no condition uses the storage
+     * policy.
+     */
     VersionRow storedBy(StoragePolicyName policy) {
         return new VersionRow(utf8, raw, size, created, lastRead, stays, touched, value.storedBy(policy), shelf);
     }
 
-    /** The row that stands for a marker, with the size of what is behind it. */
+    /** Returns this row with another size, so that a marker's row can report the size of the object that it hides. */
     VersionRow sized(long bytes) {
         return new VersionRow(utf8, raw, bytes, created, lastRead, stays, touched, value, shelf);
     }
 
-    /** Counts as touched, since policies select by key. */
+    /** Returns this row under a new key, marked as touched because policies select by key. */
     VersionRow renamed(Transaction tx, ObjectKey key, long stamp) {
         return new VersionRow(key.utf8(), raw, size, created, lastRead, stays, tx.now(), value.stamped(stamp), shelf);
     }
 
-    /** The same row in another table. */
+    /** Returns this row assigned to another table. */
     VersionRow on(Shelf other) {
         return new VersionRow(utf8, raw, size, created, lastRead, stays, touched, value, other);
     }
@@ -165,7 +173,7 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
         });
     }
 
-    /** For a row that is there already; what does not change is left out, so that its index need not be written. */
+    /** Updates only the mutable columns, so that the other indexes are not rewritten. */
     void update(Transaction tx) {
         store(tx, switch (shelf) {
             case Shelf.Current _ -> UPDATE_CURRENT;
@@ -186,7 +194,7 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
         }
     }
 
-    /** Removes the row alone: what hangs on the version stays. */
+    /** Deletes only the row. The version's metachunks, attributes and intents stay. */
     void delete(Transaction tx) {
         count(tx, -1);
         switch (shelf) {
@@ -205,7 +213,7 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
         }
     }
 
-    /** Keeps the container's figures; whatever adds or removes a row comes by here. What was set aside counts no more. */
+    /** Adjusts the container's usage for an inserted or deleted row. Expired rows do not count. */
     private void count(Transaction tx, int rows) {
         if (shelf instanceof Shelf.Expired) {
             return;
@@ -226,7 +234,7 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
         return value.placement == Placement.MARKER;
     }
 
-    /** What a client learns of a delete marker. */
+    /** Returns the client's view of this delete marker. */
     DeleteMarker marker() {
         return new DeleteMarker(key(), publicId(), modified(), value.policy);
     }
@@ -236,7 +244,7 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
         return wanted.equals(VersionId.NULL) ? !value.named : Arrays.equals(raw, Ids.raw(wanted));
     }
 
-    /** What clients call it in a container that has, or had, versions. */
+    /** Returns the ID that clients see if versioning was ever enabled. */
     VersionId publicId() {
         return value.named ? version() : VersionId.NULL;
     }
@@ -249,7 +257,7 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
         return Ids.version(raw);
     }
 
-    /** Of the version's blocks. */
+    /** Returns the digest of the version's block checksums, in hex. */
     String digest() {
         return Ids.hex(value.blocksDigest);
     }
@@ -259,26 +267,25 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
     }
 
     /**
-     * What the column {@code value} holds.
+     * The decoded {@code value} column.
      *
-     * @param policy by which it is stored; of a delete marker, which is not, who made it
-     * @param stamp the number of the change that it was committed with: the highest of a key is the latest
-     * @param named whether clients know it by its id; otherwise it is the key's {@link VersionId#NULL}
-     * @param attributes the checksum of what stands beside the row; 0 if nothing does
-     * @param lock {@link VersionLock#holds} says whether the version may be removed
+     * @param policy the storage policy or, for a delete marker, its creator
+     * @param stamp the position of the committing change; a key's highest is its newest version
+     * @param named whether its ID is public; otherwise it is the key's {@link VersionId#NULL}
+     * @param attributes the checksum of its row in the attributes table; 0 without one
+     * @param lock {@link VersionLock#holds} says whether it forbids deletion
      */
-    @SuppressWarnings("ArrayRecordComponent") // as above
+    @SuppressWarnings("ArrayRecordComponent") // never compared, and the array never leaves this package
     record Value(String etag, String policy, byte[] blocksDigest, int metachunks, long stamp, boolean named,
             long modifiedMillis, int attributes, Placement placement, @Nullable String target,
             @Nullable String storageClass, VersionLock lock, Tags tags) {
         private static final List<Placement> PLACEMENTS = List.of(Placement.values());
-        /** Of a SHA-256, in bytes. */
+        /** The length of a SHA-256 digest. */
         private static final int DIGEST = 32;
-        /** Where the placement stands. */
         private static final int PLACEMENT = 2 * Long.BYTES + 2 * Integer.BYTES + 1;
-        /** Of the byte before the placement. */
+        /** This flag marks a version with a public ID. The flags byte precedes the placement. */
         private static final int NAMED = 1;
-        /** With this one, a lock follows the digest. */
+        /** This flag means that a lock follows the digest. */
         private static final int LOCKED = 2;
 
         private static Value read(ByteBuffer value, Function<ByteBuffer, Tags> tags) {
@@ -317,7 +324,7 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
             return value.array();
         }
 
-        /** Tags come last, so that an object without any has nothing for them. */
+        /** Reads the tags, which come last so that they take no space if there are none. */
         private static Tags rest(ByteBuffer value) {
             if (!value.hasRemaining()) {
                 return Tags.NONE;
@@ -359,7 +366,7 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
             return rest(behind(value, 4));
         }
 
-        /** What follows so many texts. */
+        /** Returns a buffer positioned after the given number of strings. */
         private static ByteBuffer behind(byte[] value, int texts) {
             ByteBuffer at = ByteBuffer.wrap(value).position(PLACEMENT + 1 + DIGEST
                     + ((value[PLACEMENT - 1] & LOCKED) == 0 ? 0 : VersionLock.BYTES));
@@ -381,7 +388,7 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
             return with(modifiedMillis, attributes, placement, target, storageClass, lock, others);
         }
 
-        /** With other attributes, which clients see as a change of the object. */
+        /** Returns this value with a new modification time and attributes checksum. */
         Value modified(long time, int checksum) {
             return with(time, checksum, placement, target, storageClass, lock, tags);
         }
@@ -396,7 +403,7 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
                     placement, target, storageClass, lock, tags);
         }
 
-        /** The rest of what a version was written with stays for ever. */
+        /** Replaces the mutable fields of this value. */
         private Value with(long modified, int checksum, Placement place, @Nullable String where, @Nullable String as,
                 VersionLock held, Tags others) {
             return new Value(etag, policy, blocksDigest, metachunks, stamp, named, modified, checksum, place, where, as,

@@ -49,8 +49,8 @@ import io.spillway.cluster.directory.sqlite.RowWrite;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Current object versions: one of each key that has any. Those before it, and delete markers, are in {@link FormerTable}, and
- * those that expired in {@link ExpiredTable}.
+ * The current version of each key. Noncurrent versions and delete markers are in {@link FormerTable}, and expired
+ * versions in {@link ExpiredTable}.
  */
 final class VersionTable {
     static final String COLUMNS = "v.key, v.version, v.size, v.created, v.last_read, v.stays, v.touched, v.value, v.crc";
@@ -58,10 +58,10 @@ final class VersionTable {
     private static final String WHOLE = "SELECT " + COLUMNS
             + ", a.value FROM version v LEFT JOIN attributes a ON a.version=v.version ";
     private static final RowWrite INSERT_ATTRIBUTES = RowWrite.into("INSERT", "attributes", 2);
-    /** Last access is kept in steps of this, so that reading is not writing. */
+    /** The last read time has this granularity, so that most reads cause no write. */
     static final Duration READ_STEP = Duration.ofHours(24);
 
-    /** What the narrow row leaves out. */
+    /** The parts of a version that are stored in the attributes table. */
     record Extras(ObjectAttributes attributes, List<Checksum> checksums, List<Long> partSizes) {
         static final Extras NONE = new Extras(ObjectAttributes.NONE, List.of(), List.of());
     }
@@ -72,12 +72,16 @@ final class VersionTable {
         return whole(VersionRow.read(row), row, 10);
     }
 
-    /** A listing shows no tags, and ten of the longest take eleven kilobytes. */
+    /** Reads a version without its tags, which listings omit and which can take 11 kB. */
     private static ObjectVersion listed(Row row) throws SQLException {
         return whole(VersionRow.readUntagged(row), row, 10);
     }
 
-    /** @param column of the version's attributes */
+    /**
+     * Combines a version's row with its attributes.
+     *
+     * @param column the index of the attributes column
+     */
     static ObjectVersion whole(VersionRow narrow, Row row, int column) throws SQLException {
         return of(narrow, extras(narrow, row, column));
     }
@@ -106,7 +110,7 @@ final class VersionTable {
                 narrow.value().metachunks(), Optional.ofNullable(narrow.lastRead()).map(Instant::ofEpochMilli));
     }
 
-    /** Current versions that were written at different times, drawn by chance; all of them if they are few. */
+    /** Returns a random sample of current versions by creation time, or all of them if there are few. */
     static List<ObjectVersion> sample(Database file, int count, RandomGenerator random) {
         List<ObjectVersion> all = file.all(WHOLE + "ORDER BY v.created, v.key, v.version LIMIT " + (count + 1),
                 VersionTable::read);
@@ -136,7 +140,7 @@ final class VersionTable {
                 .or(() -> FormerTable.exact(file, key, version));
     }
 
-    /** As {@link #exact}, also of a version that has expired or was renamed: whoever reads or moves its bytes goes on. */
+    /** Finds a version even if it has expired or been renamed, so that reads and moves in progress can finish. */
     static Optional<ObjectVersion> wholeKept(Database file, ObjectKey key, VersionId version) {
         return exact(file, key, version).or(() -> ExpiredTable.exact(file, key, version))
                 .or(() -> Renames.follow(file, version).map(row -> whole(file, row)));
@@ -150,8 +154,8 @@ final class VersionTable {
     }
 
     /**
-     * Makes sure that a key that was not found is not there as a damaged one. A search that is led astray by a damaged row
-     * ends beside it, so the rows on both sides must be sound.
+     * Verifies that a missing key is not hidden by damage. A search misled by a damaged row ends next to it, so both
+     * neighbours are checked.
      */
     static void requireNone(Database file, byte[] key) {
         file.one(NARROW + "WHERE v.key<? ORDER BY v.key DESC, v.version DESC LIMIT 1", VersionRow::read, key);
@@ -173,12 +177,15 @@ final class VersionTable {
         return file.one(NARROW + "WHERE v.key>=? ORDER BY v.key, v.version LIMIT 1", VersionRow::read, key);
     }
 
-    /** Versions with a key from {@code low} on and before {@code high}. None is left out for a damaged row beside it. */
+    /**
+     * Lists versions from {@code low}, inclusive, to {@code high}, exclusive. It verifies the neighbouring rows, so
+     * that damage cannot hide any.
+     */
     static List<ObjectVersion> range(Database file, byte[] low, byte[] high, int limit) {
         return range(file, low, high, limit, VersionTable::listed, ObjectVersion::key);
     }
 
-    /** As {@link #range}, with tags and place. */
+    /** Lists the versions in a key range with their tags and locations. */
     static List<FileOperations.Details> details(Database file, ContainerName container, byte[] low, byte[] high,
             int limit) {
         return range(file, low, high, limit, row -> {
@@ -199,7 +206,9 @@ final class VersionTable {
         return found;
     }
 
-    /** The part of a row that commands decide by: of the current version, or of an exact one, current or not. */
+    /**
+     * Finds the row of the given current or noncurrent version, or of the current version if {@code version} is null.
+     */
     static Optional<VersionRow> narrow(Database file, ObjectKey key, @Nullable VersionId version) {
         Optional<VersionRow> current = file.one(NARROW + "WHERE v.key=?", VersionRow::read, key.utf8());
         return version == null
@@ -212,7 +221,7 @@ final class VersionTable {
         return file.allIn(NARROW + "WHERE v.key IN", VersionRow::read, keys.stream().map(ObjectKey::utf8).toList());
     }
 
-    /** An exact version, also one that has expired, or that has another key since a rename. */
+    /** Finds a version's row even if it has expired or been renamed. */
     static Optional<VersionRow> kept(Database file, ObjectKey key, VersionId version) {
         return keptAt(file, key, version).or(() -> Renames.follow(file, version));
     }
@@ -221,13 +230,13 @@ final class VersionTable {
         return narrow(file, key, version).or(() -> ExpiredTable.find(file, key, version));
     }
 
-    /** Current versions with a key from {@code low} on and before {@code high}. */
+    /** Lists current rows with keys from {@code low}, inclusive, to {@code high}, exclusive. */
     static List<VersionRow> narrow(Database file, byte[] low, byte[] high, int limit) {
         return file.all(NARROW + "WHERE v.key>=? AND v.key<? ORDER BY v.key LIMIT ?", VersionRow::read, low, high,
                 limit);
     }
 
-    /** Some current versions behind one of them, by key. */
+    /** Lists current rows after the given key and version, in key order. */
     static List<VersionRow> behind(Database file, byte[] key, byte[] version, int limit) {
         return file.all(NARROW + "WHERE (v.key, v.version)>(?,?) ORDER BY v.key, v.version LIMIT ?", VersionRow::read,
                 key,
@@ -246,7 +255,8 @@ final class VersionTable {
         int attributes = storeExtras(tx, version,
                 new Extras(head.attributes(), head.checksums(), head.partSizes()));
         long date = tx.date().toEpochMilli();
-        // Policies look for what was written since their last run by its date, if that is the time of the operation.
+        // Policies find new versions by creation date, so a version with another date than log time must be marked as
+        // touched.
         Long touched = head.tags().equals(Tags.NONE) && lock.terms().equals(ObjectLock.NONE) && date == tx.now()
                 ? null
                 : tx.now();
@@ -267,8 +277,8 @@ final class VersionTable {
     }
 
     /**
-     * Stores a version as another site has it, with the former ones or, if it is here already, where it stands; its bytes stay where
-     * they are then. Which one of the key is current is the caller's to see to.
+     * Stores a replicated version as noncurrent, or updates its existing row without moving its data. The caller
+     * decides which version is current.
      */
     static void arrive(Transaction tx, Item.Version version, Optional<VersionRow> known) {
         if (known.isEmpty()) {
@@ -288,7 +298,7 @@ final class VersionTable {
         reindex(tx, row, version.head().attributes());
     }
 
-    /** Stores one that is new here. */
+    /** Inserts a replicated version that is new at this site. */
     static void arrive(Transaction tx, Item.Version version, Shelf shelf) {
         ObjectHead head = version.head();
         byte[] id = Ids.raw(version.version());
@@ -333,7 +343,7 @@ final class VersionTable {
         return row.value().attributes() == 0 ? Map.of() : whole(file, row).head().attributes().metadata();
     }
 
-    /** Answers the checksum that the version's row keeps. */
+    /** Stores a version's attributes, and returns their checksum for the version's row. */
     static int storeExtras(Transaction tx, byte[] version, Extras extras) {
         if (extras.equals(Extras.NONE)) {
             return 0;
@@ -343,7 +353,11 @@ final class VersionTable {
         return tx.file().checksumOf(value);
     }
 
-    /** @param tags instead of those that it has, if there are any */
+    /**
+     * Replaces a version's attributes.
+     *
+     * @param tags the new tags; empty to leave them unchanged
+     */
     static void replaceAttributes(Transaction tx, VersionRow row, ObjectVersion version, ObjectAttributes attributes,
             Optional<Tags> tags) {
         tx.file().update("DELETE FROM attributes WHERE version=?", row.raw());
@@ -354,7 +368,7 @@ final class VersionTable {
         reindex(tx, row, attributes);
     }
 
-    /** The modification time stays. */
+    /** Edits a version's attributes without changing its modification time. */
     static void editAttributes(Transaction tx, VersionRow row, UnaryOperator<ObjectAttributes> edit) {
         ObjectHead head = whole(tx.file(), row).head();
         tx.file().update("DELETE FROM attributes WHERE version=?", row.raw());
@@ -363,7 +377,7 @@ final class VersionTable {
         row.with(tx, row.value().modified(row.value().modifiedMillis(), checksum)).update(tx);
     }
 
-    /** Gives a version its earlier metadata, tags and modification time. What the store keeps for itself stays. */
+    /** Restores a version's earlier metadata, tags and modification time. System attributes are unchanged. */
     static void restore(Transaction tx, VersionRow row, HistoryLog.Editable before) {
         HistoryLog.beforeEdit(tx, row);
         ObjectHead head = whole(tx.file(), row).head();
@@ -381,7 +395,7 @@ final class VersionTable {
         }
     }
 
-    /** Removes a version with all that hangs on it; its bytes, local and remote, become garbage notes. */
+    /** Deletes a version and its dependent rows, and records its local and remote data as garbage. */
     static void remove(Transaction tx, VersionRow version, Graces graces) {
         byte[] id = version.raw();
         if (version.value().placement() == Placement.BOTH || version.value().placement() == Placement.REMOTE) {
@@ -403,7 +417,7 @@ final class VersionTable {
         row.with(tx, row.value().placed(placement, target, storageClass)).update(tx);
     }
 
-    /** Notes that a policy may decide otherwise over this version now, though nothing in its row has changed. */
+    /** Marks an unchanged version for policies to evaluate again. */
     static void touch(Transaction tx, Generation version) {
         kept(tx.file(), version.key(), version.version()).ifPresent(row -> row.touched(tx).update(tx));
     }

@@ -6,18 +6,18 @@ import io.spillway.cluster.api.location.InlineBytes;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.VolumeId;
 
-/** What is left of a lost node's volumes. */
+/** The volumes of a lost node that are available to a restore. */
 public record VolumesAtHand(Set<VolumeId> ids) {
     public VolumesAtHand {
         ids = Set.copyOf(ids);
     }
 
-    /** Whether bytes that were here are here no more. */
+    /** Returns whether a metachunk's local data is lost, even if it is also in a target. */
     boolean isLostHere(Location location) {
         return isLost(location instanceof Location.Both both ? both.near() : location);
     }
 
-    /** Whether the bytes of a metachunk are nowhere any more. */
+    /** Returns whether a metachunk's data is lost in every location. */
     boolean isLost(Location location) {
         return switch (location) {
             case Location.Local local -> !local.survivesOn(replica -> ids.contains(replica.volume()));

@@ -20,14 +20,14 @@ import io.spillway.cluster.directory.sqlite.Row;
 import io.spillway.cluster.directory.sqlite.RowWrite;
 
 /**
- * Writes. A committed write's row lives as long as one of its chunk files is referred to or noted as garbage, so that a
- * sweep that asks later is told that they are not orphans. One of inline bytes has no files, and no row.
+ * The state of each write. A committed write's row stays while a metachunk or garbage note references one of its chunk
+ * files, so that the orphan sweep spares them. An inline write has no row.
  */
 final class WriteTable {
     private static final int OPEN = 0;
     private static final int COMMITTED = 1;
     private static final int ABANDONED = 2;
-    /** A commit that is still on its way arrives long before; then the row has told enough. */
+    /** Any delayed commit of an aborted write arrives long before this. */
     private static final Duration ABANDONED_KEPT = Duration.ofDays(7);
 
     private static final String SELECT = "SELECT id, state, live, time, crc FROM write ";
@@ -79,7 +79,7 @@ final class WriteTable {
         return stored;
     }
 
-    /** Whoever takes a write for unknown removes its files, so its row must not be there under a damaged id either. */
+    /** Verifies that damage is not hiding a write's row, because the files of an unknown write are deleted. */
     private static void requireUnknown(Database file, byte[] write) {
         file.one(SELECT + "WHERE id<? ORDER BY id DESC LIMIT 1", WriteTable::read, write);
         file.one(SELECT + "WHERE id>? ORDER BY id LIMIT 1", WriteTable::read, write);
@@ -109,7 +109,7 @@ final class WriteTable {
         return new Outcome.Done();
     }
 
-    /** What keeps this write from being committed: it was given up, or it was committed before. */
+    /** Returns the refusal for committing a write that was already aborted or committed. */
     static Optional<Refusal> refuseCommit(WriteState state) {
         return switch (state) {
             case UNKNOWN, OPEN -> Optional.empty();
@@ -130,7 +130,7 @@ final class WriteTable {
         });
     }
 
-    /** The write's chunks are referred to from now on: {@code metachunks} of them, besides those noted before. */
+    /** Commits a write, and adds {@code metachunks} to its reference count. */
     static void commit(Transaction tx, byte[] write, int metachunks) {
         if (metachunks == 0) {
             tx.file().update("DELETE FROM write WHERE id=? AND live=0", write);
@@ -164,8 +164,8 @@ final class WriteTable {
     }
 
     /**
-     * Only what was begun can have staged. A version has the id of its write, so what stands under the id of any other
-     * write is an object: one that is inline, and so has no row here.
+     * Aborts a write. Only an open write has staged metachunks to drop; those under any other write's ID belong to an
+     * inline version with the same ID.
      */
     static void abandon(Transaction tx, WriteId write) {
         byte[] id = Ids.raw(write);
@@ -174,7 +174,7 @@ final class WriteTable {
     }
 
     /**
-     * Gives up what was begun and will find its container closed. The notes keep the file until the chunks are gone.
+     * Aborts all open writes of a closing container. Their garbage notes keep the file until the chunks are deleted.
      */
     static void abandonOpen(Transaction tx) {
         for (byte[] write : tx.file().all("SELECT id FROM write WHERE state=? ORDER BY id", row -> row.bytes(1),
@@ -184,8 +184,8 @@ final class WriteTable {
     }
 
     /**
-     * Gives up what was begun and may have been committed after this copy of the file was made. What it staged may be all
-     * that is left of an acknowledged object, so nothing of it becomes garbage.
+     * Aborts all open writes without recording garbage. They may have been committed after this backup, and their
+     * chunks may be an acknowledged object's only data.
      */
     static void giveUpUnheard(Transaction tx) {
         tx.file().all("SELECT id FROM write WHERE state=? ORDER BY id", row -> row.bytes(1), OPEN)

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class BucketMoves {
     private static final Logger LOG = LoggerFactory.getLogger(BucketMoves.class);
     private static final String REQUESTS = GroupMap.PREFIX + "move/";
-    /** A bucket is frozen only after a round of catching up that was as short, so that its pause is short too. */
+    /** A bucket is frozen only after catch-up rounds this short, so that its pause is short too. */
     private static final Duration SHORT_ROUND = Duration.ofMillis(700);
     /** If a copy has not caught up by then, the bucket is written faster than it can be followed. */
     private static final Duration COPY_LIMIT = Duration.ofHours(12);
@@ -50,7 +50,7 @@ public final class BucketMoves {
     private final RootView root;
     private final Groups groups;
     private final JobHistory history;
-    /** At most one for each request. */
+    /** The last failure of each pending move. */
     private final Map<ContainerRef, Failure> failures = new ConcurrentHashMap<>();
 
     private volatile Duration lastPause = Duration.ZERO;
@@ -89,7 +89,7 @@ public final class BucketMoves {
     /** Queues a move, in place of an earlier request. Naming the bucket's own group cancels that one. */
     public void request(ContainerRef bucket, int to) throws ObjectStoreException {
         if (root.map().group(to).id() == GroupMap.ROOT && root.home(bucket).group() != GroupMap.ROOT) {
-            throw new IllegalArgumentException("the root group takes no more buckets; name another group");
+            throw new IllegalArgumentException("the root group accepts no new buckets; specify another group");
         }
         boolean cancels = root.home(bucket).group() == to
                 && pending().stream().anyMatch(move -> move.bucket.equals(bucket) && move.to != to);
@@ -127,7 +127,7 @@ public final class BucketMoves {
         }
     }
 
-    /** Works off the requests, first those whose buckets may be frozen. */
+    /** Processes the pending moves, starting with those whose buckets may be frozen. */
     public void run() {
         if (!root.map().exists() || !root.leads()) {
             failures.clear();

@@ -28,7 +28,7 @@ final class BucketPlacement {
         this.root = root;
     }
 
-    /** Empty if the bucket has a home already, or stays in the root. */
+    /** Returns the command that assigns the bucket to a group, or empty if it has a group or stays in the root. */
     Optional<NamespaceCommand> place(ContainerRef bucket) {
         if (!root.home(bucket).equals(BucketHome.ROOT)
                 || root.replica().filter(replica -> !replica.files().containers().exists(bucket)).isEmpty()) {

@@ -43,7 +43,7 @@ import io.spillway.cluster.directory.container.ContainerSettings;
 import io.spillway.cluster.directory.container.LockedWalk;
 import io.spillway.policy.lifecycle.Deadlines;
 
-/** The part of the directory that a bucket's file answers, perhaps on another node. */
+/** The directory queries that read a bucket's file, possibly on another node. */
 public abstract sealed class BucketQueries extends RootQueries permits DirectoryEngine {
     BucketQueries(DirectoryRouter router) {
         super(router);
@@ -88,7 +88,7 @@ public abstract sealed class BucketQueries extends RootQueries permits Directory
         return router.read(container, reads -> reads.quota());
     }
 
-    /** An object of the account of which a version is locked now. It reads every version in buckets that lock objects. */
+    /** Returns any object of the account with a locked version. Scans every version in buckets with Object Lock. */
     public Optional<ObjectRef> lockedObject(AccountName account) throws ObjectStoreException {
         for (ContainerEntry container : containersOf(account)) {
             LockedWalk walk = new LockedWalk(router.time().now(), router.time().passed());
@@ -113,7 +113,7 @@ public abstract sealed class BucketQueries extends RootQueries permits Directory
         try {
             return router.setting(container, ContainerSettings::isFollowed);
         } catch (ObjectStoreException _) {
-            // The write itself will meet it.
+            // The write itself will report the same failure.
             return false;
         }
     }

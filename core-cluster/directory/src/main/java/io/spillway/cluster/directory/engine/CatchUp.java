@@ -32,7 +32,7 @@ final class CatchUp {
     private final AtomicBoolean copying = new AtomicBoolean();
     /** Changes when the files are replaced by those of another member. */
     private volatile long opening = OPENINGS.incrementAndGet();
-    /** Members by whom this one has joined; it may know no others yet. */
+    /** The members through which this node joined; it may know no others yet. */
     private volatile List<NodeAddress> joined = List.of();
 
     CatchUp(DirectoryGroup group) {
@@ -70,13 +70,13 @@ final class CatchUp {
                 if (System.nanoTime() - end > 0) {
                     throw new IOException("this node has not reached a quorum of the nodes in "
                             + START_LIMIT.toMinutes()
-                            + " minutes; start them. If most are lost for good, run: spillway cluster recover", e);
+                            + " minutes; start them. If most are permanently lost, run: spillway cluster recover", e);
                 }
                 if (group.others().filter(all -> all.isRemoved(group.log())).isPresent()) {
                     throw new IOException(OtherMembers.REMOVED, e);
                 }
                 LOG.info(
-                        "waiting for a quorum of the nodes ({}). If most are lost for good, stop this node and run: spillway cluster recover",
+                        "waiting for a quorum of the nodes ({}). If most are permanently lost, stop this node and run: spillway cluster recover",
                         Optional.ofNullable(e.getCause()).map(Throwable::getCause).map(Throwable::toString)
                                 .orElse("no answer yet"));
             }
@@ -89,7 +89,7 @@ final class CatchUp {
         }
     }
 
-    /** Others have purged what this member needs next, since it was away for long: it copies their files. */
+    /** Starts copying the other members' files, because they have purged log entries that this member needs. */
     void fallenBehind() {
         if (!group.isClosed() && copying.compareAndSet(false, true)) {
             Thread.ofPlatform().name("directory-copy").daemon().start(() -> {
@@ -111,7 +111,7 @@ final class CatchUp {
             try {
                 CopySources sources = sources(knownMembers());
                 new DirectoryCopy(sources, group.settings().folder()).run();
-                // From here on it may fall behind anew.
+                // From here on, the member may fall behind again.
                 copying.set(false);
                 group.resume();
                 opening = OPENINGS.incrementAndGet();
@@ -141,7 +141,7 @@ final class CatchUp {
         }
     }
 
-    /** As they stand on the disk: the log forgets them for moments while the leader tells it that it is behind. */
+    /** Reads the members from disk, because the log briefly forgets them while the leader reports that it is behind. */
     private List<NodeAddress> knownMembers() throws IOException {
         List<Peer> known = ReplicatedLog.members(group.settings().folder().resolve("raft"));
         return Stream.concat(joined.stream(), known.stream().map(GroupMember::addressOf)).distinct().toList();
@@ -156,7 +156,7 @@ final class CatchUp {
         return new CopySources(group.others().orElseThrow(), members, () -> !group.isClosed());
     }
 
-    /** As {@link MemberDirectory#join}. */
+    /** Implements {@link MemberDirectory#join}. */
     void join(GroupMember joining, List<NodeAddress> members, String replaced, BooleanSupplier needless)
             throws IOException {
         joined = members;

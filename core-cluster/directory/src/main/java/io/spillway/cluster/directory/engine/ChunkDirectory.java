@@ -22,18 +22,21 @@ import io.spillway.cluster.directory.WriteId;
 
 /** The directory for repair, scrubbing and other jobs that walk stored data. */
 public interface ChunkDirectory extends SharedState, ContainerEntries, VersionRows {
-    /** Active containers by reference, behind the last one of the page before. */
+    /** Returns a page of active containers in reference order. */
     List<ContainerRef> containers(Optional<ContainerRef> after, int limit);
 
     ReverseDirectory reverse();
 
-    /** It changes whenever a rule has given objects another storage policy, so that their chunk files have to move. */
+    /**
+     * Returns a counter that changes whenever a rule assigns objects another storage policy, so that their chunks must
+     * move.
+     */
     long relocations();
 
-    /** It changes whenever a write has gone without one of its copies. */
+    /** Returns a counter that changes whenever a write commits with a replica missing. */
     long shortWrites();
 
-    /** Until when time has certainly passed: whatever the clock is set to, nothing that is younger gets old by it. */
+    /** Returns the latest time that has certainly passed. Setting the clock forward does not advance it. */
     Instant passed();
 
     ContainerBackups backups();
@@ -43,16 +46,16 @@ public interface ChunkDirectory extends SharedState, ContainerEntries, VersionRo
     Candidates candidates();
 
     /**
-     * Metachunks of a container with chunk files, behind this one.
+     * Returns a page of the container's metachunks that have chunk files.
      *
-     * @param owner empty for the first
+     * @param owner empty for the first page
      */
     List<Copies> copies(ContainerRef container, String owner, int index, int limit) throws ObjectStoreException;
 
-    /** The key of the version that a metachunk is of; empty if it is of a part. It reads all versions. */
+    /** Returns the key of the version that owns a metachunk, or empty for an upload part. Scans all versions. */
     Optional<ObjectKey> keyOf(ContainerRef container, String owner) throws ObjectStoreException;
 
-    /** The same for many, by their owners. */
+    /** Returns the object keys of several metachunk owners in one scan. */
     Map<String, ObjectKey> keysOf(ContainerRef container, Set<String> owners) throws ObjectStoreException;
 
     /** Makes the next reads of a bucket include everything that was acknowledged before. */

@@ -48,17 +48,16 @@ import io.spillway.cluster.directory.topology.GroupMap;
  * </pre>
  */
 final class ContainerCreation {
-    /** Unsettled containers that are looked up at a time. */
     private static final int PAGE = 256;
-    /** Far more than are made or removed at the same moment. */
+    /** Far more locks than containers are created or deleted concurrently. */
     private static final int LOCKS = 64;
 
     private final DirectoryRouter router;
     private final int page;
     private final BucketPlacement placement;
     /**
-     * One driver of a container at a time, which reads its state under the lock: a step that another has overtaken would
-     * make a container active whose file is closed.
+     * Serializes the steps of each container, whose state is read under the lock. A stale step could activate a
+     * container whose file is closed.
      */
     private final List<ReentrantLock> driving = Stream.generate(ReentrantLock::new).limit(LOCKS).toList();
     private final ReadWriteLock requests = new ReentrantReadWriteLock();
@@ -89,7 +88,10 @@ final class ContainerCreation {
         return begin(new BeginClosing(ref));
     }
 
-    /** Begins what a command is the first step of, and goes on to its end. The member that leads does it, since others take no turns. */
+    /**
+     * Runs a creation or deletion to completion, starting with the given command. It runs on the leader, because the
+     * locks are local to one node.
+     */
     Outcome begin(Command first) {
         try {
             if (requests.readLock().tryLock(Directory.PATIENCE.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -138,7 +140,7 @@ final class ContainerCreation {
                 Outcome begun = router.proposeHere(term, first);
                 return begun instanceof Outcome.Done ? finishClosing(term, ref) : begun;
             });
-            case Command other -> throw new IllegalArgumentException("no container begins or ends by " + other);
+            case Command other -> throw new IllegalArgumentException("not a command that creates or deletes a container: " + other);
         };
     }
 
@@ -171,13 +173,13 @@ final class ContainerCreation {
                 Outcome made = driveOn(entry.ref());
                 yield switch (made) {
                     case Outcome.Done _ -> new Outcome.Created(active(entry));
-                    // The name is taken, and the next round goes on.
+                    // The name is reserved, and the next maintenance round finishes the creation.
                     case Outcome.Refused(Refusal.Busy(String reason)) -> new Outcome.Unknown(reason);
                     case Outcome.Applied _,Outcome.Refused _,Outcome.Unknown _ -> made;
                 };
             }
             case Outcome.Refused(Refusal.NameTaken _) -> {
-                // Its creation may have stopped half way; then this caller finds it made.
+                // Finish an interrupted creation, so that the caller finds the bucket usable.
                 router.namespace().byName(name).ifPresent(holder -> driveOn(holder.ref()));
                 yield reserved;
             }
@@ -220,7 +222,7 @@ final class ContainerCreation {
         }
     }
 
-    /** The file decides: closed, it takes no more writes and the name becomes free; not empty, it stays in use. */
+    /** Closes the container's file and frees its name, or reactivates the container if it is not empty. */
     private Outcome finishClosing(long term, ContainerRef ref) {
         Outcome closed = router.proposeHere(term, new CloseFile(ref, Optional.of(router.settings().graces())));
         return switch (closed) {
@@ -229,13 +231,13 @@ final class ContainerCreation {
                 Outcome back = router.proposeHere(term, new Activate(ref));
                 yield back instanceof Outcome.Done
                         ? closed
-                        : new Outcome.Unknown("the bucket could not be taken back into use yet");
+                        : new Outcome.Unknown("the bucket could not be reactivated yet");
             }
             case Outcome.Unknown _ -> closed;
         };
     }
 
-    /** Goes on with every creation and removal that is not over. */
+    /** Resumes every unfinished creation and deletion. */
     void driveOn() {
         if (!router.root().leads()) {
             return;

@@ -41,7 +41,7 @@ final class CopySources {
     private OptionalLong leasedAt = OptionalLong.empty();
     private int failures;
 
-    /** @param wanted asked as bytes arrive; false ends the transfer */
+    /** @param wanted polled as bytes arrive; false cancels the transfer */
     CopySources(OtherMembers others, List<NodeAddress> members, BooleanSupplier wanted) {
         this.others = others;
         this.wanted = wanted;

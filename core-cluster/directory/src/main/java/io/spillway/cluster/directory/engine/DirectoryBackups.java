@@ -34,7 +34,7 @@ import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.VolumeExhaustedException;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 
-/** Copies of container files, and of the namespace's file. */
+/** Writes backups of container files and of the namespace file. */
 final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
     /** A smaller file is always backed up in full, and its writes pay for no journal. */
     private static final long INCREMENTAL_FROM = 1 << 20;
@@ -145,8 +145,7 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
 
     private static ObjectStoreException noRoom(long needed, long room, Path file) {
         return new ObjectStoreException.InsufficientStorage(
-                ("a copy of its metadata needs %,d bytes for a moment, and %,d are left for it on the disk of"
-                        + " %s; free some space there")
+                ("the metadata backup needs %,d bytes of temporary space, but only %,d are available on the disk of %s; free some space there")
                         .formatted(needed, room, file.getParent()));
     }
 

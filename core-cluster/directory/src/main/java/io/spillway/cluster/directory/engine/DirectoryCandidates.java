@@ -34,7 +34,7 @@ import io.spillway.policy.fact.Facts.Place;
 import io.spillway.policy.fact.Folder;
 import org.jspecify.annotations.Nullable;
 
-/** Versions as the policy evaluator walks them. */
+/** Supplies object versions to the policy evaluator. */
 final class DirectoryCandidates implements Candidates {
     private static final int CONTAINERS = 1000;
 

@@ -24,7 +24,6 @@ import org.slf4j.LoggerFactory;
 /** The change logs of the container files. */
 final class DirectoryChangeLog implements ChangeLog {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryChangeLog.class);
-    /** Containers of the work index looked at in one step, to find those that wait for a follower. */
     private static final int PAGE = 256;
 
     private final DirectoryRouter router;
@@ -34,11 +33,11 @@ final class DirectoryChangeLog implements ChangeLog {
     }
 
     private interface Look {
-        /** Answers whether to go on. */
+        /** Returns whether to continue the scan. */
         boolean at(ContainerRef container, ContainerReads reads);
     }
 
-    /** A damaged container is passed over: its log cannot be read, and the others' must be. */
+    /** Visits containers with unread changes. Skips damaged ones, so that they do not block the others. */
     private void lookAtUnread(Optional<ContainerRef> after, Consumer<ContainerRef> unavailable, Look look)
             throws ObjectStoreException {
         List<ContainerRef> page = router.index().withUnreadChanges(after, PAGE);
@@ -49,7 +48,7 @@ final class DirectoryChangeLog implements ChangeLog {
                         return;
                     }
                 } catch (ObjectStoreException.Damaged _) {
-                    // Told by whoever watches the files.
+                    // Damaged files are reported by their own alarm.
                 } catch (ObjectStoreException.Unavailable _) {
                     unavailable.accept(ref);
                 }
@@ -104,7 +103,7 @@ final class DirectoryChangeLog implements ChangeLog {
 
     private record Waiting(ContainerRef container, Backlog backlog) {}
 
-    /** Drops followers, those with most changes before them first, until no more changes are kept than this. */
+    /** Drops followers, largest backlog first, until at most {@code most} changes are retained. */
     void bound(long most) throws ObjectStoreException {
         List<Waiting> waiting = new ArrayList<>();
         lookAtUnread(Optional.empty(), _ -> {}, (ref, reads) -> {
@@ -115,12 +114,12 @@ final class DirectoryChangeLog implements ChangeLog {
         while (kept(waiting) > most) {
             Waiting slow = waiting.removeFirst();
             apply(new DropFollower(slow.container, slow.backlog.follower(), slow.backlog.position()));
-            LOG.warn("{} has not read {} changes of bucket {}, and is dropped there: more than {} are not kept",
+            LOG.warn("{} has not read {} changes of bucket {} and was unsubscribed from it: at most {} changes are retained",
                     slow.backlog.follower(), slow.backlog.changes(), slow.container, most);
         }
     }
 
-    /** In a container, the slowest follower's are those of all. */
+    /** Counts the retained changes: each container retains the backlog of its slowest follower. */
     private static long kept(List<Waiting> waiting) {
         return waiting.stream().collect(Collectors.toMap(Waiting::container,
                 each -> each.backlog.changes(), Math::max)).values().stream().mapToLong(Long::longValue).sum();

@@ -49,7 +49,7 @@ final class DirectoryCopy {
     private final Path folder;
     private final Path staging;
 
-    /** @param folder of a directory that is closed, or not there yet */
+    /** @param folder the directory's folder, which must be closed or absent */
     DirectoryCopy(CopySources sources, Path folder) {
         this.sources = sources;
         this.folder = folder;
@@ -190,13 +190,13 @@ final class DirectoryCopy {
         ReplicatedLog.beginBehind(staging.resolve(RAFT), base);
         FileTrees.walk(staging).forEach(Database::sync);
         Files.deleteIfExists(staging.resolve(CHECKPOINT));
-        // Last: after a power cut, it says that everything else is on the disk.
+        // The marker is written last, so after a power cut it proves that everything else is on disk.
         Files.writeString(staging.resolve(WHOLE), "");
         Database.syncFolderOf(staging.resolve(WHOLE));
         finish(folder);
     }
 
-    /** Puts a whole copy in its place, also one that a crash has left beside it. */
+    /** Moves a complete staged copy into place, including one left by a crash. */
     static void finish(Path folder) throws IOException {
         Path fresh = staging(folder);
         Path former = folder.resolveSibling(folder.getFileName() + "-former");
@@ -216,7 +216,7 @@ final class DirectoryCopy {
     private static void copyTree(Path from, Path to) throws IOException {
         try (Stream<Path> tree = Files.walk(from)) {
             for (Path path : tree.toList()) {
-                // Of the log itself nothing is needed any more.
+                // The old log segments are no longer needed.
                 if (!path.getFileName().toString().startsWith("log_")) {
                     Files.copy(path, to.resolve(from.relativize(path)));
                 }

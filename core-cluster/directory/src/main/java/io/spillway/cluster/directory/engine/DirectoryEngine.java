@@ -87,24 +87,24 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
     }
 
     /**
-     * Opens the directory in its folder, or begins one there, and returns when all that was ever answered is applied
-     * and every creation and removal that was cut short has gone on.
+     * Opens or creates the directory. Returns once all acknowledged commands are applied and interrupted container
+     * creations and deletions have resumed.
      *
-     * @throws IOException if the log or a file that all containers need is missing or damaged
+     * @throws IOException if the log or a shared file is missing or damaged
      */
     public static DirectoryEngine open(DirectorySettings settings, Clock clock, RandomGenerator random)
             throws IOException {
         return open(settings, clock, System::nanoTime, random);
     }
 
-    /** @param ticks nanoseconds that pass, whatever the clock is set to */
+    /** @param ticks a monotonic clock, in nanoseconds */
     public static DirectoryEngine open(DirectorySettings settings, Clock clock, LongSupplier ticks,
             RandomGenerator random)
             throws IOException {
         return open(settings, Optional.empty(), clock, ticks, random);
     }
 
-    /** @param member if several nodes keep the directory together */
+    /** @param member this node's identity, if the directory is replicated */
     public static DirectoryEngine open(DirectorySettings settings, Optional<GroupMember> member, Clock clock,
             LongSupplier ticks, RandomGenerator random) throws IOException {
         var router = new DirectoryRouter(new HostedGroups(settings, member, clock, ticks, random), settings, clock,
@@ -172,7 +172,7 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
         return router.activeRefs(after, limit);
     }
 
-    /** What this node's directory does for others. */
+    /** Returns the service that handles directory calls from other nodes. */
     public NodeCall.Service service() {
         return service;
     }
@@ -281,7 +281,7 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
         return router.newOperation();
     }
 
-    /** Draws the term of this start, by which the owners of transitions are told apart. */
+    /** Allocates a new term for this start, which distinguishes the owners of transitions. */
     public long drawTerm() throws IOException {
         return switch (router.propose(new DrawTerm())) {
             case Outcome.Drawn(long term) -> term;
@@ -343,26 +343,26 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
         return containers.discard(ref);
     }
 
-    /** Lets drained containers go, and goes on with creations and removals; called now and then by upkeep. */
+    /** Removes drained containers and resumes unfinished creations and deletions. Called periodically. */
     public void driveOn() {
         containers.driveOn();
     }
 
     /**
-     * Aborts multipart uploads that were begun so long ago and have got no part since.
+     * Aborts multipart uploads with no activity for the given time.
      *
-     * @return how many
+     * @return the number aborted
      */
     public int abortIdleUploads(Duration idle) {
         return new IdleUploads(router, idle).abort();
     }
 
-    /** Whether small objects may put their bytes into the directory's files. */
+    /** Returns whether there is enough free space to store small objects inline. */
     public boolean hasRoomForBytes() {
         return router.takesInline();
     }
 
-    /** Keeps some room on the disk that another program cannot take; called now and then by upkeep. */
+    /** Reserves disk space that other programs cannot use. Called periodically. */
     public void keepRoom() throws IOException {
         for (DirectoryGroup replica : replicas().toList()) {
             replica.room().keep();
@@ -424,7 +424,7 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
         usage.countForQuotas(limit, this::limits);
     }
 
-    /** Drops the slowest followers of change logs until no more changes are kept than this. */
+    /** Drops the slowest change log followers until the retained changes are within the limit. */
     public void boundChangeLogs(long most) throws ObjectStoreException {
         new DirectoryChangeLog(router).bound(most);
     }
@@ -463,7 +463,7 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
         return new Containers.Capacity(quota.bytes(), Math.max(0, Math.min(ofAccount, ofBucket)));
     }
 
-    /** Brings all that was answered to the disk in the files and purges the log; done every few seconds anyway. */
+    /** Syncs all acknowledged commands to the files and purges the log. This also happens every few seconds. */
     public LogPosition flush() throws IOException {
         return group().flush();
     }

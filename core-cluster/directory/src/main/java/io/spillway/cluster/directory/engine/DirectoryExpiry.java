@@ -21,9 +21,9 @@ import io.spillway.cluster.directory.TieringCommand.ExpireVersions;
 import io.spillway.cluster.directory.TieringCommand.Expiring;
 import io.spillway.cluster.directory.container.ContainerReads;
 
-/** What rules expire, over the container files. */
+/** Implements expiry by rule on the container files. */
 final class DirectoryExpiry implements Expiry {
-    /** Versions in one command: with the longest keys they still fit an entry of the log. */
+    /** This many versions fit in one log entry even with the longest keys. */
     private static final int AT_ONCE = 100;
 
     private final DirectoryRouter router;

@@ -20,9 +20,9 @@ final class DirectoryFolders {
     private static final int LARGE = 1_000;
     /** Fifty times what it takes to add an object up, which keeps the scans of one folder at 2% of a core. */
     private static final Duration CACHED_PER_OBJECT = Duration.ofNanos(20_000);
-    /** Reads reach the directory as late. */
+    /** Access times reach the directory with the same delay. */
     private static final Duration LONGEST = Duration.ofMinutes(1);
-    /** More than are moved at a time. */
+    /** This exceeds the number of folders that move concurrently. */
     private static final int MOST_CACHED = 256;
 
     private final DirectoryRouter router;

@@ -21,7 +21,7 @@ import io.spillway.cluster.directory.UpkeepCommand.SettleGarbage;
 
 /** Garbage notes of the container files. */
 final class DirectoryGarbage implements Garbage {
-    /** Notes in one command, so that it fits an entry whatever was asked for. */
+    /** Limits the notes per command, so that each command fits in a log entry. */
     private static final int SETTLED_AT_ONCE = 1000;
 
     private final DirectoryRouter router;

@@ -37,16 +37,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's replica of one group: opens, founds and closes its log and files, and knows how current they are. */
+/**
+ * This node's replica of one Raft group. Opens, bootstraps and closes its log and files, and tracks how current they
+ * are.
+ */
 final class DirectoryGroup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryGroup.class);
     static final Duration RETRY_AFTER = Duration.ofSeconds(5);
     private static final long RETRY_PAUSE_MILLIS = 20;
-    /** For reads: a new leader is there in less. */
+    /** Longer than a leader election takes. */
     private static final Duration MOMENT = Duration.ofSeconds(2);
     private static final Duration CATCHING_UP = Duration.ofSeconds(5);
 
-    /** More than there are ever changes between two copies. */
+    /** Exceeds the number of registry changes between any two replacements of the files. */
     private static final long MANY = 1L << 40;
 
     private final DirectorySettings settings;
@@ -64,7 +67,7 @@ final class DirectoryGroup implements AutoCloseable {
     private volatile @Nullable Instant standsSince;
     private final ReadBarrier barrier = new ReadBarrier(() -> others.flatMap(all -> all.readIndex(running.log)));
 
-    /** What is open. A copy of another member's files is opened anew. */
+    /** The open log and files. They are reopened after another member's files have been copied. */
     private record Running(GroupFiles files, GroupApplier applier, ReplicatedLog log, Flusher flusher,
             GroupTime time) {}
 
@@ -73,7 +76,7 @@ final class DirectoryGroup implements AutoCloseable {
             RandomGenerator random) throws IOException {
         this.settings = settings;
         this.root = root;
-        // The first invitation was cut short, and the log is still that of one node.
+        // The first invitation was interrupted, so the log is still a single-node log.
         Optional<OtherMembers> unfinished = ReplicatedLog.isOfOneNode(settings.folder().resolve("raft"))
                 ? member
                 : Optional.empty();
@@ -84,7 +87,7 @@ final class DirectoryGroup implements AutoCloseable {
         this.room = new DirectoryRoom(settings);
         room.requireForStart();
         synchronized (this) {
-            // It may turn out at once that a copy is needed, which replaces what is open.
+            // A catch-up copy may start at once and replace the open files.
             this.running = start();
         }
         if (unfinished.isPresent()) {
@@ -92,7 +95,7 @@ final class DirectoryGroup implements AutoCloseable {
         }
     }
 
-    /** @param member if several nodes keep the directory together */
+    /** @param member the other members, if the directory is replicated */
     static DirectoryGroup open(DirectorySettings settings, Optional<OtherMembers> member, Optional<RootView> root,
             Clock clock,
             LongSupplier ticks, RandomGenerator random) throws IOException {
@@ -144,7 +147,7 @@ final class DirectoryGroup implements AutoCloseable {
         return running.files;
     }
 
-    /** The root's tables. */
+    /** Returns the root group's namespace file. */
     NamespaceFile namespace() {
         return root.isPresent() ? root.get().namespace() : running.files.namespace();
     }
@@ -185,12 +188,12 @@ final class DirectoryGroup implements AutoCloseable {
         return root.isPresent() ? root.get().time() : running.time;
     }
 
-    /** Whether this node proposes for all, and does the chores. */
+    /** Returns whether this node is the group's leader. */
     boolean leads() {
         return running.log.leads();
     }
 
-    /** Changes whenever another member begins to lead. */
+    /** Returns the Raft term, which changes with every new leader. */
     long term() {
         return running.log.term();
     }
@@ -199,7 +202,7 @@ final class DirectoryGroup implements AutoCloseable {
         return others.isEmpty() ? 0 : 1 + catchUp.opening() * MANY + running.applier.registryChanges();
     }
 
-    /** All members; none while this node is alone. */
+    /** Returns all members, or none on a single node. */
     List<Peer> members() {
         return running.log.peers();
     }
@@ -208,7 +211,7 @@ final class DirectoryGroup implements AutoCloseable {
         return running.log.leader();
     }
 
-    /** How this one calls them; empty while it is alone. */
+    /** Returns the client for the other members, or empty on a single node. */
     Optional<OtherMembers> others() {
         return others;
     }
@@ -222,7 +225,7 @@ final class DirectoryGroup implements AutoCloseable {
         return closed.get();
     }
 
-    /** Has another member lead, if one can. */
+    /** Transfers leadership to another member, if one is eligible. */
     void handOver() {
         handOver(_ -> true);
     }
@@ -231,12 +234,12 @@ final class DirectoryGroup implements AutoCloseable {
         running.log.handOver(suits);
     }
 
-    /** In order of time, so that those of one entry stand together in the index by which repeats are found. */
+    /** Returns a time-ordered ID, so that the operations of one entry are adjacent in the deduplication index. */
     OperationId newOperation() {
         return new OperationId(HexId.inOrderOfTime(clock.millis(), random));
     }
 
-    /** Waits until this node has everything that was answered anywhere before this call. */
+    /** Waits until this node has applied everything that any node acknowledged before this call. */
     void awaitCurrent() throws ObjectStoreException.Unavailable {
         awaitCurrent(ReadBarrier.Scope.EVERYTHING);
     }
@@ -279,9 +282,9 @@ final class DirectoryGroup implements AutoCloseable {
     }
 
     /**
-     * Makes this node, which was alone, the first member of a group. Writes wait meanwhile.
+     * Turns this single node into the first member of a group. Writes wait meanwhile.
      *
-     * @throws IOException if its log cannot be opened at that address; then it is a member after the next start
+     * @throws IOException if the log cannot be opened at that address; the node then becomes a member at its next start
      */
     synchronized void found(OtherMembers group) throws IOException {
         GroupMember member = group.self();
@@ -292,13 +295,13 @@ final class DirectoryGroup implements AutoCloseable {
         alone.flusher.close();
         alone.log.end();
         alone.log.durableUpTo(alone.flusher.flush());
-        // Entries of the log's own keeping may stand behind the last operation.
+        // Raft's internal entries may follow the last operation.
         LogPosition durable = alone.log.durable();
         alone.log.close();
         Path raft = settings.folder().resolve("raft");
         ReplicatedLog.found(raft, durable, member.membership());
         others = Optional.of(group);
-        // The files stay open, so reads go on.
+        // The files stay open, so reads continue.
         ReplicatedLog log = ReplicatedLog.open(raft, settings.log(), alone.applier, member.membership(),
                 catchUp::fallenBehind);
         Flusher flusher = new Flusher(alone.files, room, alone.applier, log, alone.time, settings);
@@ -352,7 +355,7 @@ final class DirectoryGroup implements AutoCloseable {
         return Waits.sleep(Duration.ofMillis(RETRY_PAUSE_MILLIS));
     }
 
-    /** Why nothing can be added now; empty while it can. */
+    /** Returns why the group rejects writes, or empty if it accepts them. */
     Optional<ContainerFiles.Damage> standstill() {
         Optional<String> why = running.log.takesProposals()
                 ? room.refusalOfGrowth().map(Refusal.NoRoom::reason)
@@ -369,7 +372,7 @@ final class DirectoryGroup implements AutoCloseable {
         return running.log.appliedIndex();
     }
 
-    /** Brings all that was answered to the disk and lets the log go behind it. */
+    /** Syncs all acknowledged commands to the files, and lets the log be purged up to there. */
     LogPosition flush() throws IOException {
         return running.flusher.flush();
     }

@@ -22,7 +22,7 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.container.ContainerReads;
 
-/** History and protection, over the container files. */
+/** Implements bucket history and the protection queue on the container files. */
 public final class DirectoryHistory implements History, ProtectionQueue {
 
     private final DirectoryRouter router;

@@ -12,7 +12,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Metachunks;
 
-/** How versions are cut, for those who move their bytes. */
+/** Reads the metachunks of versions for the tiering engine. */
 final class DirectoryMetachunks implements Metachunks {
     /** Keeps each read transaction short. */
     private static final int PAGE = 512;

@@ -22,9 +22,9 @@ import io.spillway.cluster.directory.container.ContainerSettings;
 import io.spillway.cluster.directory.container.LockedWalk;
 import io.spillway.cluster.directory.container.PackedWalk;
 
-/** Remote objects and their proofs, in the container files. */
+/** Stores remote objects and their verification results in the container files. */
 final class DirectoryRemoteObjects implements RemoteObjects {
-    /** In one command, so that it fits an entry of the log. */
+    /** Keeps each command small enough for a log entry. */
     private static final int NOTED_AT_ONCE = 500;
 
     private final DirectoryRouter router;
@@ -60,7 +60,7 @@ final class DirectoryRemoteObjects implements RemoteObjects {
         var walk = new PackedWalk(objects.stream().map(Held::id).collect(Collectors.toSet()), objects.stream()
                 .map(held -> held.first().at()).max(Comparator.naturalOrder()).orElse(Instant.EPOCH)
                 .plus(Duration.ofHours(1)));
-        // One that is overwritten meanwhile may be met twice.
+        // A version that is overwritten during the scan may be seen twice.
         Map<VersionId, Packed> found = new LinkedHashMap<>();
         while (found.size() < wanted && !walk.isOver()) {
             router.read(container, reads -> reads.packed(walk))

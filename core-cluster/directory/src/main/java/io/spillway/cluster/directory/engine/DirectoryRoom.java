@@ -24,16 +24,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who may still use the free room of the directory's disk. Objects' bytes stop at the reserve, and everything else that
- * clients add stops at half of it: the rest is for deletes and for moving objects out, which make room. In case another
- * program takes that too, a file of some MiB is kept and given up for the same purpose.
+ * Rations the free space of the metadata disk. Inline objects stop at the reserve, and all other client additions stop
+ * at half of it. The rest is for deletes and tiering, which free space. In case another program fills the disk, a
+ * ballast file of a few MiB can be deleted for the same purpose.
  */
 final class DirectoryRoom {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryRoom.class);
     private static final long MIB = 1 << 20;
-    /** The disk is asked at most this often, since every proposal asks here: 0.1 s. */
+    /** Free space is cached for 0.1 s, because every proposal checks it. */
     private static final long FRESH_NANOS = 100_000_000;
-    /** The share of the reserve that the kept file has, unless the log alone needs more. */
+    /** The ballast file is the reserve divided by this, unless the log needs more. */
     private static final int KEPT_SHARE = 8;
 
     private final FileStore disk;
@@ -53,17 +53,17 @@ final class DirectoryRoom {
         this.askedAt = System.nanoTime() - FRESH_NANOS;
     }
 
-    /** The log begins its next file before it gives up the one before. */
+    /** The log creates its next segment before it deletes the previous one. */
     private static long logBytes(DirectorySettings settings) {
         return 2L * settings.log().segmentBytes() + MIB;
     }
 
-    /** And the files grow by what deletes write until the next flush. */
+    /** The ballast covers the log, plus what deletes add to the files until the next flush. */
     private static long keptBytes(DirectorySettings settings) {
         return Math.max(settings.reserve() / KEPT_SHARE, 4 * logBytes(settings));
     }
 
-    /** Whether small objects may put their bytes here. */
+    /** Returns whether there is enough free space to store small objects inline. */
     boolean forBytes() {
         return usable() > reserve;
     }
@@ -73,7 +73,7 @@ final class DirectoryRoom {
         return grows(command) ? refusalOfGrowth() : Optional.empty();
     }
 
-    /** The same of whatever adds something. */
+    /** Returns the refusal for commands that add data, or empty if there is enough free space. */
     Optional<Refusal.NoRoom> refusalOfGrowth() {
         long left = usable();
         return left > reserve / 2
@@ -83,21 +83,21 @@ final class DirectoryRoom {
                         + " MiB are kept for deletes; delete objects, or make the disk larger"));
     }
 
-    /** Bytes that this file may take and be removed again: all but those that deletes need meanwhile. */
+    /** Returns the bytes available to a temporary file: all free space except what deletes need. */
     static long forCopy(DirectorySettings settings, Path file) throws IOException {
         Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent(), "a file is in a folder");
         return Math.max(0, Files.getFileStore(folder).getUsableSpace() - keptBytes(settings));
     }
 
-    /** What is said when not even a delete can be written. */
+    /** Returns the refusal for a disk so full that even deletes fail. */
     Refusal full() {
         return new Refusal.NoRoom("the disk is full: free " + forLog / MIB
                 + " MiB on it, and writes and deletes resume automatically");
     }
 
     /**
-     * What clients and policies add. A move is planned only while there is room for its row; those that are planned go on.
-     * What makes room, and what operators do by hand, goes on to the last MiB.
+     * Returns whether a command adds data for clients or policies. New moves need free space, but planned ones
+     * continue. Commands that free space, and operators' commands, run until the disk is full.
      */
     private static boolean grows(Command command) {
         return switch (command) {
@@ -121,12 +121,12 @@ final class DirectoryRoom {
         }
     }
 
-    /** Whether an entry can be written and applied; gives the kept file up for it. */
+    /** Returns whether a log entry can be written and applied, deleting the ballast file if necessary. */
     boolean forLog() {
         return usable() >= forLog || (giveUp() && usable() >= forLog);
     }
 
-    /** Gives the kept file up, and answers whether there was one. */
+    /** Deletes the ballast file, and returns whether it existed. */
     synchronized boolean giveUp() {
         try {
             boolean gone = Files.deleteIfExists(kept);
@@ -142,13 +142,13 @@ final class DirectoryRoom {
         }
     }
 
-    /** Makes the kept file if there is room for it again. Called now and then. */
+    /** Recreates the ballast file if there is enough free space. Called periodically. */
     void keep() throws IOException {
         if (Files.exists(kept) || usable() < reserve + keptBytes) {
             boolean _ = forLog();
             return;
         }
-        // Not zeros, which some file systems do not store.
+        // Use random bytes, because some file systems do not allocate zeros.
         byte[] block = new byte[(int) MIB];
         new Random(keptBytes).nextBytes(block);
         Path unfinished = kept.resolveSibling(kept.getFileName() + ".new");
@@ -165,7 +165,7 @@ final class DirectoryRoom {
             try {
                 usable = disk.getUsableSpace();
             } catch (IOException _) {
-                // A disk that does not say takes nothing.
+                // Treat a disk that cannot report its free space as full.
                 usable = 0;
             }
             askedAt = System.nanoTime();

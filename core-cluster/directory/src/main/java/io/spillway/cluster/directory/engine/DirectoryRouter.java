@@ -158,7 +158,7 @@ final class DirectoryRouter {
         return group == GroupMap.ROOT ? root.replica() : hosted.replica(group).filter(DirectoryGroup::leads);
     }
 
-    /** For the appliance's own commands: the caller finds its change on this node. */
+    /** Proposes one of the appliance's own commands, and waits until its effect is visible on this node. */
     Outcome propose(Command command) {
         Outcome outcome = propose(newOperation(), Origin.APPLIANCE, command, Directory.PATIENCE);
         if (!root.leads() && root.replica().isPresent() && home(command).group() == GroupMap.ROOT) {
@@ -226,13 +226,13 @@ final class DirectoryRouter {
         return route(bucket, setting::apply, group -> setting.apply(remoteSettings.recent(group, bucket)));
     }
 
-    /** The function may run more than once. */
+    /** Runs a query on a bucket's file. The function may run more than once. */
     <T> T read(ContainerRef bucket, Function<ContainerReads, T> reads) throws ObjectStoreException {
         return route(bucket, file -> file.read(reads),
                 group -> reads.apply(remoteReads(group, GroupService.READ, bucket, RemoteGroup.TIMEOUT)));
     }
 
-    /** As {@link #read}, for a query over all rows. */
+    /** Routes a query like {@link #read}, for queries that scan all rows. */
     <T> T scan(ContainerRef bucket, Function<ContainerReads, T> reads) throws ObjectStoreException {
         return route(bucket, file -> file.scan(reads),
                 group -> reads.apply(remoteReads(group, GroupService.SCAN, bucket, SCAN_TIMEOUT)));

@@ -21,7 +21,7 @@ import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCall;
 import io.spillway.cluster.link.RefusedCall;
 
-/** What the directory does for other members. Any member serves copies of files; the rest is the leader's to do. */
+/** Handles directory calls from other members. Any member serves file snapshots; only the leader serves the rest. */
 public final class DirectoryService implements NodeCall.Service {
     public static final String PATH = "/directory/";
     static final String READ_INDEX = PATH + "read-index";
@@ -37,12 +37,12 @@ public final class DirectoryService implements NodeCall.Service {
     static final String SNAPSHOT = PATH + "snapshot";
     static final String INTACT = PATH + "intact";
 
-    /** How long the log stays for a copy that has stopped: time to restart its node. */
+    /** How long the log is retained for a stalled copy: long enough to restart its node. */
     static final Duration LEASE = Duration.ofMinutes(10);
 
-    /** For holders on this node, which end their lease themselves. */
+    /** This lease duration is for holders on this node, which release their lease explicitly. */
     static final Duration UNTIL_RELEASED = Duration.ofDays(365);
-    /** A copy of an operation, and more, fits. */
+    /** Larger than any encoded operation. */
     private static final int LARGEST = 4 << 20;
 
     private final DirectoryGroup group;
@@ -112,7 +112,7 @@ public final class DirectoryService implements NodeCall.Service {
         try {
             return CommandCodec.decodeOperation(body);
         } catch (RuntimeException e) {
-            throw new RefusedCall(RefusedCall.BAD, "this is no operation that this release knows: " + e.getMessage());
+            throw new RefusedCall(RefusedCall.BAD, "this release cannot decode the operation: " + e.getMessage());
         }
     }
 
@@ -162,7 +162,7 @@ public final class DirectoryService implements NodeCall.Service {
         }
     }
 
-    /** A follower may only be behind. */
+    /** Only the leader reports a file as gone, because a follower may just be behind. */
     private RefusedCall lacks(String name) {
         return new RefusedCall(group.leads() ? RefusedCall.GONE : RefusedCall.CONFLICT,
                 "the other node has no intact file " + name);

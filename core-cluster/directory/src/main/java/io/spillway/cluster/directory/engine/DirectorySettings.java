@@ -11,15 +11,16 @@ import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.raft.ReplicatedLogSettings;
 
 /**
- * How the directory is set up.
+ * The directory's configuration.
  *
- * @param folder of its files; made by {@link DirectoryEngine#open} where it is absent
- * @param openFiles most container files that are open at a time; about 7 descriptors each, and up to 768 KiB of cache unless large and busy
- * @param flushEvery how often the files are brought to the disk, which bounds what the log keeps
+ * @param folder holds its files; {@link DirectoryEngine#open} creates it if absent
+ * @param openFiles the maximum number of open container files; about 7 descriptors each, and up to 768 KiB of cache
+ *     unless large and busy
+ * @param flushEvery how often the files are synced, which bounds the log's length
  * @param graces how long remote bytes outlive the last reference to them
- * @param site that changes are said to be made at
- * @param accountLimits what an account may have that has no limit of its own; what is absent is not limited
- * @param reserve bytes of the disk that objects' bytes leave free; half of it is left free by all but deletes
+ * @param site recorded as the origin of changes
+ * @param accountLimits the default account limits; an absent one is unlimited
+ * @param reserve the disk bytes that inline objects leave free; everything but deletes leaves half of it free
  */
 public record DirectorySettings(Path folder, int openFiles, ReplicatedLogSettings log, Duration flushEvery,
         Graces graces, ClusterId site, Map<Limit, Long> accountLimits, long reserve) {

@@ -53,8 +53,8 @@ import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 
 /**
- * What containers tell another site, and what they take over from one. Only the node that leads can change anything by it: one that has led
- * until now may not know yet what was decided since.
+ * The directory operations for site replication: reads the changes to send, and applies those received. Only the
+ * current leader can write through it, because a former leader may have missed later decisions.
  */
 public final class DirectoryStream {
     private static final String REHEARSAL = "rehearsal-";
@@ -68,15 +68,15 @@ public final class DirectoryStream {
         this.router = router;
     }
 
-    /** Tells whether anything was changed since, in whatever container or account. */
+    /** Returns a position that advances with any change to a container or account. */
     public long lastChange() {
         return router.only().map(only -> only.applier().applied().index()).orElse(0L);
     }
 
     /**
-     * Waits for a change behind this one, but no longer than that.
+     * Waits up to the timeout for a change after the given position.
      *
-     * @return false if the thread is to end
+     * @return false if the thread was interrupted
      */
     public boolean awaitChange(long last, Duration patience) {
         try {
@@ -93,7 +93,10 @@ public final class DirectoryStream {
         }
     }
 
-    /** The next section for a follower; empty if it has everything, or may not follow. One that was dropped begins anew. */
+    /**
+     * Returns a follower's next section, or empty if it is up to date or not subscribed. A dropped follower starts
+     * over.
+     */
     public Optional<Section> next(ContainerRef container, Ask ask) throws ObjectStoreException {
         boolean dropped = router.read(container, reads -> reads.isDropped(ask.follower()));
         if (dropped) {
@@ -106,21 +109,22 @@ public final class DirectoryStream {
         return router.proposeHere(router.root().term(), command);
     }
 
-    /** Keeps changes for a follower from now on. It may be sent them. */
+    /** Subscribes a follower, so that changes are retained and can be sent to it. */
     public void follow(ContainerRef container, String follower) throws ObjectStoreException {
         Outcome.Applied _ = propose(new Follow(container, follower)).applied();
     }
 
-    /** Keeps no more changes for a follower. Once this is done, nothing leaves the container for it. */
+    /** Unsubscribes a follower. Once this returns, no more changes are sent to it. */
     public void leave(ContainerRef container, String follower) throws ObjectStoreException {
         Outcome.Applied _ = propose(new StopFollowing(container, follower)).applied();
     }
 
     /**
-     * Notes how far another site is. What the target has that it may point to stays until it needs that no more.
+     * Records the other site's position. Remote objects that it may reference are retained until it no longer needs
+     * them.
      *
-     * @param points whether it reads any target of this one
-     * @param all whether nothing is missing there up to this position
+     * @param points whether it reads any of this site's targets
+     * @param all whether it has everything up to this position
      */
     public void acknowledge(ContainerRef container, String follower, long position, boolean points, boolean all)
             throws ObjectStoreException {
@@ -129,12 +133,12 @@ public final class DirectoryStream {
                 .applied();
     }
 
-    /** Whether remote objects stay as long as this follower may point to them. */
+    /** Returns whether remote objects are retained because this follower may reference them. */
     public boolean isPointing(ContainerRef container, String follower) throws ObjectStoreException {
         return router.read(container, reads -> reads.isPointing(follower));
     }
 
-    /** So many bytes of items fit an entry of this site's log, also with one item more. */
+    /** Returns the section size that fits in a log entry of this site, with one item to spare. */
     public int sectionBytes() {
         return router.settings().log().maxEntryBytes() * 5 / 8;
     }
@@ -143,13 +147,16 @@ public final class DirectoryStream {
         return router.read(container, ContainerReads::streamed);
     }
 
-    /** Slots that wait for their bytes, by key. */
+    /** Lists the version slots whose data has not arrived yet, in key order. */
     public List<LateSlot> late(ContainerRef container, Optional<LateSlot> after, int limit)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.late(after, limit));
     }
 
-    /** What so many slots hold behind a mark, to be compared with {@link #check(ContainerRef, Stretch)} at another site. */
+    /**
+     * Summarizes a page of slots after a mark, for comparison with {@link #check(ContainerRef, Stretch)} at the other
+     * site.
+     */
     public Check check(ContainerRef container, Optional<Mark> after, int limit) throws ObjectStoreException {
         return router.read(container, reads -> reads.check(after, limit));
     }
@@ -158,18 +165,18 @@ public final class DirectoryStream {
         return router.read(container, reads -> reads.check(stretch));
     }
 
-    /** Takes a section over if it fits, and answers where the container stands then. */
+    /** Applies a section if it continues from the container's position, and returns the resulting state. */
     public Standing take(ContainerRef container, Section section, List<Arrived> arrived) throws ObjectStoreException {
         return stands(new TakeSection(container, section, arrived, router.settings().graces()));
     }
 
-    /** The object that a slot holds, for a site that lacks it; empty if this one lacks it too. */
+    /** Returns a slot's object for a site that lacks it, or empty if this site lacks it too. */
     public Optional<Section.Item.Version> lend(ContainerRef container, ObjectKey key, VersionId slot)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.lend(key, slot));
     }
 
-    /** Gives a slot what it waits for, in a container that clients write to here. */
+    /** Stores a slot's missing object in a container for which this site is primary. */
     public Standing takeLate(ContainerRef container, Section.Item.Version version, List<Arrived> arrived)
             throws ObjectStoreException {
         return stands(new TakeLate(container, version, arrived, router.settings().graces()));
@@ -185,8 +192,8 @@ public final class DirectoryStream {
     }
 
     /**
-     * Whether the copy of this container at one of the two sites stays as it is, whatever happens to the other one. Then neither
-     * follows the other.
+     * Returns whether the container's site replica is retained unchanged at one site, whatever happens at the other.
+     * Neither site then replicates it.
      */
     public boolean keepsCopy(ContainerRef container, String follower) throws ObjectStoreException {
         return router.read(container, reads -> reads.keepsCopy(follower));
@@ -200,23 +207,25 @@ public final class DirectoryStream {
         Outcome.Applied _ = propose(new EndCopy(container, follower)).applied();
     }
 
-    /** Leaves writing to another site. Whatever was acknowledged before is in the change log. */
+    /** Stops client writes at this site. Every write acknowledged earlier is in the change log. */
     public Standing stopWriting(ContainerRef container) throws ObjectStoreException {
         return stands(new StopWriting(container, router.settings().graces()));
     }
 
-    /** Has clients write here, and keeps changes for a follower from the first one on. */
+    /** Enables client writes at this site, and retains all their changes for a follower. */
     public Standing startWriting(ContainerRef container, long epoch, Optional<String> follower)
             throws ObjectStoreException {
         return stands(new StartWriting(container, epoch, router.settings().site(), follower));
     }
 
-    /** Sets aside what was written here behind a position, since another site has taken the writes over from there. */
+    /** Rolls back and sets aside the local writes after the position at which the other site was promoted. */
     public Standing goBack(ContainerRef container, long position) throws ObjectStoreException {
         return stands(new GoBack(container, position));
     }
 
-    /** What was written here alone when another site was chosen; it stays until a person decides. */
+    /**
+     * Lists the versions that were unreplicated when the other site was promoted. They stay until an operator decides.
+     */
     public List<Expired> leftBehind(ContainerRef container, String prefix, Optional<Position> after, int limit)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.leftBehind(prefix, after, limit));
@@ -246,9 +255,9 @@ public final class DirectoryStream {
     }
 
     /**
-     * Removes versions for good that were left behind. Others, and those that are gone already, change nothing.
+     * Permanently removes left-behind versions, and ignores any others.
      *
-     * @param taken whether the other site has them now; else locked ones stay
+     * @param taken whether the other site has them now; otherwise locked ones stay
      * @return whether none is locked
      */
     public boolean dropLeftBehind(ContainerRef container, List<VersionId> versions, boolean taken)
@@ -258,17 +267,17 @@ public final class DirectoryStream {
         return outcome.waiting() == 0;
     }
 
-    /** Some current versions, drawn by chance. */
+    /** Returns a random sample of current versions. */
     public List<ObjectVersion> sample(ContainerRef container, int count, RandomGenerator random)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.sample(count, random.nextLong()));
     }
 
     /**
-     * Makes sure that a container which follows could take writes: a copy of its file is read through, takes them over,
-     * and stores an object. Then it is removed. The container itself goes on following.
+     * Tests failover on a temporary snapshot of the container's file: verifies it, promotes it and stores an object.
+     * The container itself keeps replicating.
      *
-     * @throws ObjectStoreException.Damaged if it could not
+     * @throws ObjectStoreException.Damaged if the test fails
      */
     public void rehearse(ContainerRef container) throws ObjectStoreException, IOException {
         String id = router.newOperation().value();
@@ -289,7 +298,7 @@ public final class DirectoryStream {
         }
     }
 
-    /** A node that was killed may have left some. */
+    /** Deletes the snapshots of failover tests, including those left by a crash. */
     private void removeRehearsals() throws IOException {
         List<Path> left;
         try (Stream<Path> files = Files.list(router.settings().folder())) {
@@ -310,14 +319,14 @@ public final class DirectoryStream {
         if (outcome.applied() instanceof Outcome.Stands(Standing standing)) {
             return standing;
         }
-        throw new IllegalStateException("the directory answered otherwise to " + command.getClass().getSimpleName());
+        throw new IllegalStateException("unexpected outcome of " + command.getClass().getSimpleName());
     }
 
     /**
-     * The write in which the bytes of a version arrive. It is found again after a restart, and is another one if the first was
-     * given up, or if the version was here before: a version has the id of its first write.
+     * The write that receives a version's data; it survives a restart. Its ID is the version's, unless that write was
+     * already abandoned or committed.
      *
-     * @param staged metachunks that are there, from the first on
+     * @param staged the number of leading metachunks already stored
      */
     public record Arrival(WriteId write, boolean begun, int staged) {}
 

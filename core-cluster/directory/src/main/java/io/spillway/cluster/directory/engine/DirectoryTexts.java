@@ -9,7 +9,7 @@ import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.NamespaceCommand.KeepSetting;
 import io.spillway.cluster.directory.Outcome;
 
-/** Texts in the settings of the namespace. */
+/** Stores state rows in the namespace's settings table. */
 final class DirectoryTexts implements KeptTexts {
     private final DirectoryRouter router;
 

@@ -57,13 +57,13 @@ import io.spillway.cluster.directory.container.ContainerReads;
 final class DirectoryTransitions implements Transitions {
     /** A report waits about a second for this many commands. The next report continues the fill. */
     private static final int MAX_FILL_PAGES = 50;
-    /** Versions in one command: with the longest keys they still fit an entry of the log. */
+    /** This many versions fit in one log entry even with the longest keys. */
     private static final int STAYS = 64;
-    /** Of plans in one command: half of the smallest entry of the log. */
+    /** Half the size of the smallest log entry. */
     private static final int COMMAND_BYTES = 128 << 10;
-    /** Of one command about a copy that has moved: clients' writes wait behind one of them. */
+    /** Commands that record a moved remote object are small, because client writes queue behind them. */
     private static final int MOVED_BYTES = 32 << 10;
-    /** Of one plan without its key. */
+    /** The estimated size of one plan, excluding its key. */
     private static final long PLAN_BYTES = 160;
 
     private final DirectoryRouter router;
@@ -96,7 +96,7 @@ final class DirectoryTransitions implements Transitions {
                 .toList();
     }
 
-    /** A container that has gone, or is going, holds nothing to move. */
+    /** Proposes a command and returns the intents that it accepted; none if the container is deleted or closing. */
     private Taken taken(ContainerCommand command) throws ObjectStoreException {
         Outcome outcome = router.propose(command);
         return switch (outcome) {

@@ -55,7 +55,10 @@ final class DirectoryUsage {
         this.router = router;
     }
 
-    /** One thread at a time, so that the latest count is the last. Returns less than the limit at the end of each pass. */
+    /**
+     * Counts the next page of buckets, and returns less than the limit at the end of a pass. It is synchronized so that
+     * the newest count is recorded last.
+     */
     synchronized int countNext(int limit) throws ObjectStoreException {
         Map<Integer, Long> terms = router.hosted().led();
         try {
@@ -139,7 +142,7 @@ final class DirectoryUsage {
         }
     }
 
-    /** Must be read before the buckets are. Empty below format level 25. */
+    /** Returns the namespace index that guards a count, or empty below format level 25. Read it before the buckets. */
     private Optional<Long> seen() {
         return router.level().isAtLeast(FormatLevel.V25)
                 ? Optional.of(router.namespace().appliedIndex())
@@ -160,7 +163,7 @@ final class DirectoryUsage {
         return true;
     }
 
-    /** In parallel, so that they share log entries. */
+    /** Proposes the commands in parallel, so that they share log entries. */
     private void proposeAll(List<? extends ContainerCommand> commands) {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             commands.forEach(command -> threads.execute(() -> router.propose(command)));

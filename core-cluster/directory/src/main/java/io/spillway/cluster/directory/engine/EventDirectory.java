@@ -14,7 +14,7 @@ public interface EventDirectory extends ContainerEntries {
 
     List<NotificationRule> notifications(ContainerRef container) throws ObjectStoreException;
 
-    /** As {@link UsageDirectory#led}. */
+    /** Returns a view that lists only the buckets whose group this node leads. */
     EventDirectory led();
 
     Groups groups();

@@ -31,9 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts good files of other members in the place of damaged ones. Until that is done, this member does not lead: it has not
- * applied what the others have. A member that is alone can only refuse. A file that all members lack is abandoned, and left to a salvage.
- * One with a bad row on all members goes on without the commands that met it.
+ * Replaces damaged files with intact ones from other members. Until then this member avoids leadership, because it has
+ * skipped entries. A single node can only refuse requests. A file that all members lack is abandoned and left for
+ * salvage. A file with the same bad row on all members continues without the commands that hit that row.
  */
 final class FileRepairs implements GroupApplier.Damages {
     private static final Logger LOG = LoggerFactory.getLogger(FileRepairs.class);
@@ -44,7 +44,7 @@ final class FileRepairs implements GroupApplier.Damages {
     private static final long SELDOM = Duration.ofHours(1).toNanos();
 
     private final DirectoryGroup group;
-    /** As many as there are damaged files. */
+    /** The containers under repair, one entry per damaged file. */
     private final Set<ContainerRef> under = ConcurrentHashMap.newKeySet();
     private final Set<ContainerRef> met = ConcurrentHashMap.newKeySet();
     /** Files whose bad row has cost a leader change. The next leader may have the same row, so it costs no second one. */
@@ -67,8 +67,8 @@ final class FileRepairs implements GroupApplier.Damages {
     }
 
     /**
-     * A reader has met a damaged file, which nobody may ever write to. All members may lack it. So this gives up after some tries, and
-     * seldom has another one lead for it.
+     * Starts a repair after a read found damage, since no write may ever trigger one. All members may lack the file, so
+     * attempts are limited and leadership is rarely transferred.
      */
     void metByReader(ContainerRef ref) {
         if (group.others().isEmpty() || under.contains(ref) || !met.add(ref)) {
@@ -138,26 +138,26 @@ final class FileRepairs implements GroupApplier.Damages {
     private boolean replace(ContainerRef ref) {
         try {
             new FileReplacement(group, ref).run();
-            LOG.info("bucket {} has a good file again, from another node", ref);
+            LOG.info("the metadata file of bucket {} was repaired from another node", ref);
             return true;
         } catch (IOException | RuntimeException e) {
-            LOG.warn("the damaged file of bucket {} cannot be replaced now, and is tried again: {}", ref,
+            LOG.warn("the damaged file of bucket {} cannot be replaced now; retrying: {}", ref,
                     e.getMessage());
             return false;
         }
     }
 
-    /** What the members have of a file. The ordinals travel between nodes. */
+    /** The state of a file across the members. The ordinals are sent between nodes. */
     private enum Copies {
-        /** It opens nowhere. */
+        /** No member can open the file. */
         NONE,
-        /** Another member has it intact. */
+        /** Another member has an intact file. */
         SOME,
-        /** It opens somewhere, so only an operator may give it up. */
+        /** Some member can open the damaged file, so only an operator may abandon it. */
         DAMAGED,
-        /** The same entry has met a bad row everywhere. */
+        /** The same log entry hit a bad row on every member. */
         SAME_GAP,
-        /** A member that joined later learns this from the others. */
+        /** The file was abandoned. A member that joined later learns this from the others. */
         ABANDONED, UNKNOWN
     }
 
@@ -214,7 +214,7 @@ final class FileRepairs implements GroupApplier.Damages {
                 }
                 found = found == Copies.UNKNOWN || Arrays.equals(own, answer) ? found : Copies.DAMAGED;
             } catch (IOException e) {
-                // A member of format 23 refuses the question, and may well have the file.
+                // A member at format 23 rejects the request, and may well have the file.
                 if (e instanceof RefusedCall && !group.level().isAtLeast(FormatLevel.V24)) {
                     return Copies.SOME;
                 }

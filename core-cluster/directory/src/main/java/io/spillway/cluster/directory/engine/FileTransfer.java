@@ -91,7 +91,7 @@ final class FileTransfer {
         out.close();
     }
 
-    /** On a platform thread, because SQLite would block the carrier of a virtual one. */
+    /** Takes the snapshot on a platform thread, because SQLite would block the carrier of a virtual one. */
     private static void take(Snapshot snapshot, Path copy, OutputStream out) throws IOException, ExecutionException {
         AtomicBoolean wanted = new AtomicBoolean(true);
         try (ExecutorService thread = Executors

@@ -23,12 +23,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the files to the disk, oldest entries first, and tells the log how far they are, behind which it is purged.
- * Beside that, it closes cold files and removes those of dropped containers.
+ * Syncs the files to disk, oldest entries first, and reports their durable position so that the log can be purged. Also
+ * closes cold files and deletes those of dropped containers.
  */
 final class Flusher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Flusher.class);
-    /** Files of dropped containers removed in one round; the rest follow in the next, or at once if room is short. */
+    /** Remaining files of dropped containers are deleted in the next round, or at once if space is low. */
     private static final int REMOVED_AT_ONCE = 64;
 
     private final GroupFiles files;
@@ -74,7 +74,7 @@ final class Flusher implements AutoCloseable {
                     flush();
                     behind = false;
                 } catch (IOException | VolumeExhaustedException e) {
-                    // What is in the files stays there; only the log stays longer than it need. Told once, not every round.
+                    // No data is lost; the log only grows. Warn once rather than every round.
                     if (!behind) {
                         LOG.warn("the Raft log could not be purged; retrying: {}",
                                 e.getMessage());
@@ -90,7 +90,7 @@ final class Flusher implements AutoCloseable {
     }
 
     /**
-     * Keeps the log from the position on that is durable now, and the files of containers that are dropped from now on.
+     * Leases the log from its current durable position, and retains the files of containers dropped from now on.
      *
      * @return a position that all files have reached
      */
@@ -110,19 +110,19 @@ final class Flusher implements AutoCloseable {
         leases.remove(holder);
     }
 
-    /** The log goes all the same where it would fill disk or heap: then a copy starts over, and no write fails. */
+    /** Leases are ignored if the log would fill the disk or heap, so a copy starts over but no write fails. */
     private boolean isHeld() throws IOException {
         leases.values().removeIf(until -> until - System.nanoTime() < 0);
         return !leases.isEmpty() && log.mayGrow();
     }
 
-    /** Begins the next round now, since somebody waits for the room that it gives back. */
+    /** Starts the next round now, because a caller waits for the space that it frees. */
     void hurry() {
         hurry.release();
     }
 
     /**
-     * Makes everything that was applied before this call durable in the files, and lets the log go behind it.
+     * Makes everything applied before this call durable in the files, and lets the log be purged up to there.
      *
      * @throws VolumeFailedException if a sync fails
      */
@@ -131,7 +131,7 @@ final class Flusher implements AutoCloseable {
         try {
             LogPosition applied = applier.applied();
             boolean held = isHeld();
-            // First, since both give room back that the rest may need.
+            // These two steps come first, because they free space that the flush may need.
             if (!held) {
                 removeDropped(log.durable().index());
             }
@@ -140,7 +140,7 @@ final class Flusher implements AutoCloseable {
                 try {
                     files.containers().flush(file);
                 } catch (DamagedFileException e) {
-                    // That container alone is out of use; what of it is not durable yet holds the log.
+                    // Only this container is unusable. The log retains its unflushed entries.
                     LOG.error("a bucket's file cannot be flushed: {}", e.getMessage());
                 }
             });

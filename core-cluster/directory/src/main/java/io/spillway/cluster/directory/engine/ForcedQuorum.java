@@ -51,7 +51,7 @@ public final class ForcedQuorum {
     }
 
     /**
-     * What the survivor has.
+     * Summarises the state of the surviving node.
      *
      * @param lastChange the time of its newest operation
      * @param unreadable versions and parts that need volumes of other nodes

@@ -58,13 +58,13 @@ final class GroupApplier implements BatchApplier {
     private final GroupFiles files;
     private final DirectoryRoom room;
     private final FileWorkers workers;
-    /** First index of each term met since the start; a term ends with an election, so there are few. */
+    /** Maps the first index of each term since startup to that term. There is one entry per election. */
     private final NavigableMap<Long, Long> terms = new ConcurrentSkipListMap<>();
     private final Object arrival = new Object();
     private final Damages damages;
     private final RootFeed feed;
     private final RecentUsage usage = new RecentUsage();
-    /** Held while an entry is applied, and while a file is put in the place of another one. */
+    /** Held while an entry is applied or a file is replaced. */
     private final ReentrantLock applying = new ReentrantLock();
     private volatile LogPosition applied = LogPosition.START;
     private volatile @Nullable RuntimeException fence;
@@ -73,7 +73,7 @@ final class GroupApplier implements BatchApplier {
     private final Map<ContainerRef, Gap> held = new ConcurrentHashMap<>();
     private volatile long time;
     private volatile long settingsIndex = Long.MAX_VALUE;
-    /** Written by the one thread that applies. */
+    /** Only the applier thread writes these counters. */
     private volatile long registryChanges;
     private volatile long relocations;
     private volatile long shortWrites;
@@ -81,12 +81,12 @@ final class GroupApplier implements BatchApplier {
     /** @param resumable whether only a row is bad, and this member cannot have acknowledged an entry of the gap before a restart */
     record Gap(long from, boolean resumable) {}
 
-    /** What is to be done about a damaged file. */
+    /** Handles damaged container files. */
     interface Damages {
         /**
-         * Told when entries pass a damaged file over.
+         * Called when a damaged file skips entries.
          *
-         * @return whether other members have applied them, so that the answer is theirs to give
+         * @return whether other members have applied them, and so must supply the outcome
          */
         boolean isElsewhere(ContainerRef container);
     }
@@ -141,7 +141,7 @@ final class GroupApplier implements BatchApplier {
         return applied;
     }
 
-    /** Waits until an entry behind this one is applied, but no longer than that. */
+    /** Waits up to the timeout until an entry after the given index is applied. */
     void awaitBehind(long index, Duration patience) throws InterruptedException {
         long end = System.nanoTime() + patience.toNanos();
         synchronized (arrival) {
@@ -157,20 +157,20 @@ final class GroupApplier implements BatchApplier {
         return term == null ? LogPosition.START : new LogPosition(term.getValue(), index);
     }
 
-    /** The log of earlier runs has been applied; what comes now is answered to whoever proposed it. */
+    /** Marks the end of log replay. The outcomes of later entries go to their proposers. */
     void replayed() {
         replaying = false;
     }
 
     /**
-     * The first index that a damaged file passed over on replay. Its operations may have been answered in an earlier
-     * run, so the log keeps them until the file is repaired and a start applies them.
+     * Returns the first index that a damaged file skipped. Its operations may have been acknowledged, so the log
+     * retains them until the file is repaired and they are applied.
      */
     long heldFrom() {
         return held.values().stream().mapToLong(Gap::from).min().orElse(Long.MAX_VALUE);
     }
 
-    /** Waits for the entry that is being applied. */
+    /** Returns the container's gap of skipped entries, after waiting for the entry being applied. */
     Optional<Gap> gap(ContainerRef ref) {
         applying.lock();
         try {
@@ -180,7 +180,7 @@ final class GroupApplier implements BatchApplier {
         }
     }
 
-    /** Stops the node's use of the directory's volume, for good. */
+    /** Stops all writes to the metadata volume until the next start. */
     void fence(RuntimeException cause) {
         fence = cause;
         LOG.error("{}; no more metadata is written until the next start", reason(cause), cause);
@@ -227,7 +227,7 @@ final class GroupApplier implements BatchApplier {
         Path catchUp(long applied) throws IOException;
     }
 
-    /** Puts another file in the place of a damaged one. No entry is applied meanwhile, so none is missing in it. */
+    /** Replaces a damaged file. No entry is applied meanwhile, so the replacement misses none. */
     void repair(ContainerRef ref, Repair repair) throws IOException {
         applying.lock();
         try {
@@ -283,19 +283,19 @@ final class GroupApplier implements BatchApplier {
                         applyToContainer(position, bucket.getKey(), pick(operations, bucket.getValue()), works)));
         files.index().update(position, works);
         synchronized (arrival) {
-            // A log that was opened again brings entries that are in the files.
+            // A reopened log replays entries that the files already contain.
             applied = position.compareTo(applied) > 0 ? position : applied;
             arrival.notifyAll();
         }
         return Arrays.asList(outcomes);
     }
 
-    /** How often objects have got another storage policy since the start. */
+    /** Returns the number of storage policy changes since startup. */
     long relocations() {
         return relocations;
     }
 
-    /** How many writes have gone without one of their copies since the start. */
+    /** Returns the number of writes committed with a missing replica since startup. */
     long shortWrites() {
         return shortWrites;
     }
@@ -336,7 +336,7 @@ final class GroupApplier implements BatchApplier {
         return false;
     }
 
-    /** How often something has changed since the start that others keep in memory. */
+    /** Returns the number of changes since startup to registry rows, which other components cache. */
     long registryChanges() {
         return registryChanges;
     }
@@ -430,17 +430,17 @@ final class GroupApplier implements BatchApplier {
                 .toList();
     }
 
-    /** Makes the file of a container that is new. Answers false if there is no such container. */
+    /** Creates the file of a new container. Returns false if there is no such container. */
     private boolean makeFile(LogPosition position, ContainerRef ref, List<Operation> operations) {
         return switch (files.index().known(ref)) {
             case DROPPED -> false;
-            // Opening it will say that it is missing, which is damage.
+            // Opening the missing file will report it as damaged.
             case MADE -> true;
             case NEVER -> {
                 if (!(operations.getFirst().command() instanceof CreateFile create)) {
                     yield false;
                 }
-                // As of the entry before, so that this entry is still to be applied to it.
+                // Create the file as of the previous entry, so that this entry still applies to it.
                 files.containers().create(create, new LogPosition(position.term(), position.index() - 1),
                         operations.getFirst().time().toEpochMilli());
                 yield true;

@@ -15,7 +15,7 @@ import io.spillway.cluster.link.RefusedCall;
 /** Reads the bucket files of this node's replica of a group, and tells a damaged file from one that has moved or gone. */
 record GroupBuckets(DirectoryGroup group) {
     /**
-     * As {@link #use}, for a caller whose group map may be stale.
+     * Queries a bucket's file like {@link #use}, for a caller whose group map may be stale.
      *
      * @throws RefusedCall with GONE if this group does not serve the bucket now
      */
@@ -31,7 +31,7 @@ record GroupBuckets(DirectoryGroup group) {
         return answer.orElseThrow(() -> new RefusedCall(RefusedCall.GONE, "the bucket is moving to another group"));
     }
 
-    /** Asks a container's open file. */
+    /** Runs a query on a container's open file. */
     <T> T use(ContainerRef ref, Function<ContainerFile, T> question) throws ObjectStoreException {
         try {
             return group.files().containers().use(ref, question);

@@ -15,7 +15,7 @@ record GroupFiles(ContainerFiles containers, WorkIndex index, NamespaceFile name
     static GroupFiles open(DirectorySettings settings, InstantSource clock) throws IOException {
         Path folder = settings.folder();
         Path containers = folder.resolve("containers");
-        // Once the log has begun, a file that is missing is damage: made anew, it would be an empty namespace.
+        // Once the log exists, a missing file is damage: recreating it would yield an empty namespace.
         boolean fresh = !Files.exists(folder.resolve("raft"));
         Files.createDirectories(containers);
         NamespaceFile namespace = NamespaceFile.open(folder.resolve("directory.db"), fresh, clock);

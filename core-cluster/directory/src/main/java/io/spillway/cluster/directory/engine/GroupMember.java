@@ -10,9 +10,9 @@ import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCertificates;
 
 /**
- * A node as one of several that keep the directory together.
+ * A node's identity as a member of a replicated directory.
  *
- * @param name of this member
+ * @param name the member's name
  * @param address where other nodes call it
  * @param storageOnly whether the node must hold no replica of any group
  */
@@ -37,20 +37,20 @@ public record GroupMember(String name, NodeAddress address, NodeCertificates cer
         return new Peer(name, NodeAddress.parse(address).log().toString(), 0);
     }
 
-    /** By the id of its node. */
+    /** Returns a member named after its node's ID. */
     public static GroupMember of(NodeId node, NodeAddress address, NodeCertificates certificates) {
         return new GroupMember(node.toString(), address, certificates);
     }
 
     /**
-     * A name for a node that has lost its directory and kept its volumes. It has forgotten what it promised as a member, so it must be
-     * another one.
+     * Returns a new member name for a node that lost its metadata but kept its volumes. It has lost its Raft votes, so
+     * it must join as a different member.
      */
     public static String anew(NodeId node) {
         return node + "." + UUID.randomUUID().toString().substring(0, 8);
     }
 
-    /** The node that goes by a member's name. */
+    /** Returns the node ID within a member's name. */
     public static NodeId nodeOf(String name) {
         return new NodeId(UUID.fromString(name.split("[.]", 2)[0]));
     }

@@ -23,12 +23,12 @@ import io.spillway.cluster.directory.raft.ProposalRefused;
 
 /** Proposes to one group through this node's replica, which forwards to the leader and retries through elections. */
 record GroupProposals(DirectoryGroup group) {
-    /** What the log adds around an operation in an entry. */
+    /** The log adds this many bytes of framing to each operation in an entry. */
     private static final int FRAME_BYTES = 64;
-    /** For the answer of a leader that may be frozen. Another one is elected in less. */
+    /** Bounds the wait for a leader that may be frozen. An election takes less time. */
     private static final Duration ATTEMPT = Duration.ofSeconds(3);
 
-    /** Proposes until there is an answer or the patience is over; the operation id makes a repeat harmless. */
+    /** Retries a proposal until it has an outcome or times out. The operation ID makes retries idempotent. */
     Outcome propose(OperationId id, Origin origin, Command command, Duration patience) {
         return propose(id, origin, command, patience, OptionalLong.empty());
     }
@@ -64,7 +64,7 @@ record GroupProposals(DirectoryGroup group) {
                 break;
             }
             if (!group.room().forLog()) {
-                // It gives back what the files can spare, and those of deleted buckets.
+                // A flush shrinks the files and removes those of deleted buckets.
                 group.flusher().hurry();
                 refusal = group.room().full();
                 continue;
@@ -90,7 +90,10 @@ record GroupProposals(DirectoryGroup group) {
         return entered ? new Outcome.Unknown(refusal.toString()) : new Outcome.Refused(refusal);
     }
 
-    /** Has the member that leads do something that begins with a command, and waits until its effects are here. If this member is elected meanwhile, it runs {@code here}. */
+    /**
+     * Forwards a multi-step request to the leader, and waits until its effects are applied locally. If this member is
+     * elected meanwhile, it runs {@code here}.
+     */
     Outcome elsewhere(String path, Command command, Supplier<Outcome> here) {
         Operation operation = group.time().operation(group.newOperation(), Origin.APPLIANCE, command);
         Outcome last = new Outcome.Refused(new Refusal.Busy("the cluster has no leader now"));

@@ -39,7 +39,7 @@ final class GroupService implements NodeCall.Service, NodeCalls {
     static final int DAMAGED = 422;
     /** A query with a thousand of the longest keys fits many times. */
     private static final int LARGEST = 16 << 20;
-    /** Of one answer to a moving bucket; some tens of milliseconds. */
+    /** Limits one response with a moving bucket's log entries to some tens of milliseconds of work. */
     private static final int MAX_ENTRIES = 500;
     private static final long MAX_BYTES = 4 << 20;
 

@@ -15,17 +15,16 @@ import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.ContainerFiles.Damage;
 
 /**
- * The time of the group's operations. It is the clock's, and never goes back, so that times are in order across all
- * containers. If the clock shows an earlier time, this one goes on at half the pace of the machine's own count until the two
- * agree: what is due after an hour is due after two at most, however far the clock was ahead. The clock itself cannot give
- * that pace, since it jumps when it is set right.
+ * The time of the group's operations. It follows the wall clock but never goes back, so timestamps are ordered across
+ * containers. While the wall clock is behind, it advances at half the rate of the monotonic clock: work due in an hour
+ * is due in two at most, however far the clock was ahead.
  *
- * <p>Beside it stands the time that has certainly passed, by which locks and the graces of garbage end: a clock that
- * was set ahead must free nothing. It goes on by the machine's own count. While it is behind the clock, since the node was off
- * or the clock was set, it goes a tenth faster until the two agree.
+ * <p>This class also tracks the time that has certainly passed, which ends locks and garbage grace periods, so that
+ * setting the clock forward frees nothing. That time follows the monotonic clock, and runs 10% faster while it is
+ * behind the wall clock after downtime or a clock change.
  */
 final class GroupTime {
-    /** Clocks that are set over the network go back by less. */
+    /** NTP corrections are smaller than this. */
     private static final Duration TOLERATED = Duration.ofMinutes(1);
     private static final int TENTH = 10;
     private static final long MICROS = 1000;
@@ -33,20 +32,20 @@ final class GroupTime {
     private final InstantSource clock;
     private final LongSupplier ticks;
     private final LongSupplier applied;
-    /** The latest time that was told, and the machine's count then. */
+    /** The latest time returned, and the monotonic clock's reading at that moment. */
     private long latest;
     private long latestTick;
     private long lastClock;
-    /** When the clock last fell behind, by itself. */
+    /** The wall clock's reading when it last jumped back. */
     private long behindSince;
     private long lastTick;
-    /** In microseconds. */
+    /** The time that has certainly passed, in microseconds. */
     private long passed;
 
     /**
-     * @param ticks nanoseconds that pass, whatever the clock is set to
-     * @param applied the latest time that an operation ever had, whoever proposed it
-     * @param passed the latest that was noted of {@link #passed}; 0 if nothing was
+     * @param ticks a monotonic clock, in nanoseconds
+     * @param applied the latest time of any applied operation
+     * @param passed the last stored value of {@link #passed}, or 0
      */
     GroupTime(InstantSource clock, LongSupplier ticks, LongSupplier applied, long passed) {
         this.clock = clock;
@@ -100,7 +99,7 @@ final class GroupTime {
         return passed / MICROS;
     }
 
-    /** The time that has certainly passed, unless the question is about a time that is still to come. */
+    /** Returns the given time if it is in the future, and otherwise the time that has certainly passed. */
     long passedOrLater(Instant asked) {
         long now = now();
         return asked.toEpochMilli() > now ? asked.toEpochMilli() : passed(now);
@@ -112,7 +111,7 @@ final class GroupTime {
         return Operation.commitTime(now, passed(now), lastClock);
     }
 
-    /** A command as it is proposed now. */
+    /** Stamps a command with the current time for proposal. */
     Operation operation(OperationId id, Origin origin, Command command) {
         long now = now();
         return new Operation(id, Instant.ofEpochMilli(now), command,
@@ -121,24 +120,23 @@ final class GroupTime {
                 Optional.of(origin).filter(who -> !who.equals(Origin.APPLIANCE)));
     }
 
-    /** Whether something is due is asked of the later of the two times. */
+    /** Returns the later of the given time and the group's time, for deciding what is due. */
     long orLater(Instant asked) {
         return Math.max(now(), asked.toEpochMilli());
     }
 
-    /** What a person has to know if this time and the clock are far apart. */
+    /** Returns a warning for the operator if the group's time is far ahead of the wall clock. */
     synchronized Optional<Damage> apart() {
         long now = now();
         long certain = passed(now);
         if (now - lastClock <= TOLERATED.toMillis()) {
             return Optional.empty();
         }
-        // The certain time is near the right one, and of the two others, the wrong one is further from it.
+        // The certainly passed time is close to the true time, so whichever clock is further from it is wrong.
         String message = certain - lastClock > now - certain
-                ? "the clock shows %s, but here it was %s already. Set it right, and let a time service keep it so. Until then"
+                ? "the clock shows %s, but this node has already seen %s. Correct the clock and enable NTP. Until then"
                         .formatted(time(lastClock), time(certain))
-                        + " S3 clients whose clocks are right are refused, and policies run by the wrong time. If it is"
-                        + " right, it was ahead for long: then this ends by itself"
+                        + " S3 clients with correct clocks are refused, and policies run at the wrong time. If the clock is correct and was ahead for a long time, this alarm clears by itself"
                 : "the clock was ahead once, and the metadata store's time still is, at %s. New objects get the right date,"
                         .formatted(time(now))
                         + " but deleted bytes are freed up to twice as late, until the clock has caught up. If the clock"

@@ -61,7 +61,7 @@ public final class Groups {
         return root.map().exists();
     }
 
-    /** Whether so many nodes can do without a group map. */
+    /** Returns whether a cluster of this size needs no group map. */
     boolean fitsRoot(int nodes) {
         return !isSpread() && nodes <= GroupPlanner.GROUP_SIZE;
     }
@@ -142,7 +142,7 @@ public final class Groups {
         public static final Tenure OF_ROOT = new Tenure(GroupMap.ROOT, -1, Optional.empty(), 0);
     }
 
-    /** Empty if the bucket is another node's work. */
+    /** Returns this node's tenure as the bucket's leader, or empty if another node is responsible for it. */
     public Optional<Tenure> tenure(ContainerRef bucket) throws ObjectStoreException {
         if (!isSpread()) {
             return Optional.of(Tenure.OF_ROOT);
@@ -172,7 +172,7 @@ public final class Groups {
         return moves;
     }
 
-    /** Asks all nodes side by side. */
+    /** Queries all nodes in parallel for the state of their replicas. */
     public GroupSurvey survey() {
         Map<String, GroupSurvey.Status> replicas = new ConcurrentHashMap<>();
         Set<String> absent = ConcurrentHashMap.newKeySet();
@@ -192,7 +192,7 @@ public final class Groups {
         return new GroupSurvey(answered, replicas, absent);
     }
 
-    /** Empty if there are no {@link #workers}. */
+    /** Surveys the nodes, or returns empty if there are no {@link #workers}. */
     public Optional<GroupSurvey> surveyWorkers() {
         return isSpread() ? Optional.of(survey()) : Optional.empty();
     }

@@ -11,27 +11,27 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.directory.VersionRows;
 import io.spillway.cluster.directory.container.ContainerFiles;
 
-/** The directory for status and alarms: what is damaged, and what stands still. */
+/** The directory for status and alarms: reports damage and blocked writes. */
 public interface HealthDirectory extends RegistryDirectory, VersionRows {
-    /** Damaged containers, and those of which a row is damaged, as far as somebody has met it since the start. */
+    /** Returns the containers in which a damaged file or row has been found since startup. */
     Map<ContainerRef, ContainerFiles.Damage> damages();
 
-    /** Why the directory takes no writes now; empty while it does. */
+    /** Returns why the directory rejects writes, or empty if it accepts them. */
     Optional<ContainerFiles.Damage> standstill();
 
-    /** The same of any node, as far as the root's leader knows. */
+    /** Returns why any node rejects writes, as last reported to the root's leader. */
     Optional<ContainerFiles.Damage> standstillElsewhere();
 
     /** The time of the directory's operations, by which things become due; it never goes back. */
     Instant time();
 
-    /** Told while the directory's time and the clock are far apart. */
+    /** Returns a warning while the directory's time and the wall clock are far apart. */
     Optional<ContainerFiles.Damage> wrongClock();
 
-    /** Damaged rows of the namespace, as far as somebody has met them since the start. */
+    /** Returns the damaged namespace rows found since startup. */
     List<ContainerFiles.Damage> namespaceDamages();
 
-    /** What an account holds; empty if the account has never held anything, nor had a key. */
+    /** Returns an account's usage, or empty if it has never held data or had a key. */
     Optional<AccountUsage> usage(AccountName account);
 
     Groups groups();

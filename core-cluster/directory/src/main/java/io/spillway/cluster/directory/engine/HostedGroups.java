@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 final class HostedGroups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroups.class);
     private static final Duration EVERY = Duration.ofMillis(500);
-    /** For so long after a failure, other nodes are preferred for new replicas. */
+    /** For this long after a failure, other nodes are preferred for new replicas. */
     private static final Duration SUSPECT = Duration.ofMinutes(10);
     /** Failures in a row after which a new replica is given up. */
     private static final int ATTEMPTS = 12;
@@ -51,7 +51,7 @@ final class HostedGroups implements AutoCloseable {
     private final LongSupplier ticks;
     private final RandomGenerator random;
     private final Map<Integer, DirectoryGroup> running = new ConcurrentSkipListMap<>();
-    /** At most one for each group, since a copy can take hours. */
+    /** One worker thread per group, since a copy can take hours. */
     private final Map<Integer, Thread> workers = new ConcurrentHashMap<>();
     /** The members that keep their log until a new replica has joined. */
     private final Map<Integer, CopySources> leases = new ConcurrentHashMap<>();

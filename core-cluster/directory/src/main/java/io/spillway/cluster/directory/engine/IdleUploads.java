@@ -23,10 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds multipart uploads that nobody goes on with, and aborts them when the bucket's lifecycle configuration says so, or else
- * after some days without a part: clients that were killed leave them behind, and their
- * parts fill the disk and the owner's quota. A part that comes at the last moment keeps its upload, since the command looks
- * again.
+ * Aborts incomplete multipart uploads by the bucket's lifecycle rules, or else after some days without a new part.
+ * Killed clients leave them behind, using disk space and quota. The abort command checks again, so a part that arrives
+ * at the last moment saves an idle upload.
  */
 final class IdleUploads {
     private static final Logger LOG = LoggerFactory.getLogger(IdleUploads.class);
@@ -42,8 +41,8 @@ final class IdleUploads {
     IdleUploads(DirectoryRouter router, Duration idle) {
         this.router = router;
         this.idle = idle;
-        // Uploads and parts bear the directory's time, which stays ahead for long if the clock was ahead for a moment. And
-        // while the clock is ahead, it must not make them old.
+        // Uploads and parts carry the directory's time, which stays ahead long after a clock jump. A clock that is
+        // ahead must not age them either.
         now = Instant.ofEpochMilli(Math.min(router.time().passed(), router.clock().millis()));
         before = now.minus(idle);
         pauses = new PolicyRows(router.namespace()).lifecyclePauses();
@@ -57,7 +56,7 @@ final class IdleUploads {
                 try {
                     aborted += abort(container);
                 } catch (ObjectStoreException e) {
-                    LOG.warn("idle uploads of bucket {} stay for now: {}", container, e.getMessage());
+                    LOG.warn("idle uploads of bucket {} cannot be aborted now: {}", container, e.getMessage());
                 }
             }
             page = router.index().withOpenUploads(Optional.of(page.getLast()), CONTAINERS);
@@ -96,8 +95,8 @@ final class IdleUploads {
                 deadline.isPresent() ? Optional.empty() : Optional.of(before))) instanceof Outcome.Applied;
         if (aborted) {
             LOG.info("the multipart upload {} of {} in bucket {} is aborted: {}", open.id(), open.key(), container,
-                    deadline.map(due -> "rule \"" + due.rule() + "\" of the bucket's lifecycle says so")
-                            .orElse("no part came for " + idle.toDays() + " days"));
+                    deadline.map(due -> "rule \"" + due.rule() + "\" of the bucket's lifecycle configuration requires it")
+                            .orElse("no part was uploaded for " + idle.toDays() + " days"));
         }
         return aborted;
     }

@@ -10,7 +10,7 @@ import io.spillway.cluster.directory.container.ContainerSettings;
 import io.spillway.cluster.directory.topology.GroupMap.Node;
 import io.spillway.cluster.directory.topology.GroupMap.Replica;
 
-/** What the leader of a group answers, after it has confirmed its leadership. */
+/** The calls that a group's leader serves after it has confirmed its leadership. */
 interface LeaderCalls {
     /** The last entry that was applied. */
     long applied() throws IOException;
@@ -33,9 +33,9 @@ interface LeaderCalls {
 
     void transferLeadership(Replica to) throws IOException;
 
-    /** The root's changes of {@code directory.db} after an entry. It waits for one at most so long. */
+    /** Returns the root's changes to {@code directory.db} after an entry, waiting up to {@code wait} for one. */
     RootFeed.Update changes(long after, Duration wait) throws IOException;
 
-    /** As {@link Groups#admit}, at the root. */
+    /** Calls {@link Groups#admit} on the root's leader. */
     boolean admit(Node node, String replaced) throws IOException;
 }

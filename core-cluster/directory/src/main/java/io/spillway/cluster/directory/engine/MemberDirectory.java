@@ -13,7 +13,7 @@ import io.spillway.cluster.link.NodeAddress;
 
 /** The directory for membership and failure detection: nodes, groups, and how current this node is. */
 public interface MemberDirectory extends SharedState {
-    /** All nodes of the cluster; none while this node is alone. */
+    /** Returns all nodes of the cluster, or an empty list on a standalone node. */
     List<ReplicatedLog.Peer> members();
 
     Groups groups();
@@ -23,31 +23,31 @@ public interface MemberDirectory extends SharedState {
     /** Whether this node leads the bucket's group. */
     boolean leads(ContainerRef bucket);
 
-    /** Has another node lead, if this one does and one can. */
+    /** Transfers the root's leadership, if this node has it and another is eligible. */
     void handOver();
 
-    /** The same, to one of the nodes that suit. */
+    /** Transfers the root's leadership to a node that matches the predicate. */
     void handOver(Predicate<NodeId> suits);
 
     /** Gives up the leadership of every group. */
     void handOverAll();
 
     /**
-     * Becomes a member of the group of which this node has a copy. Returns when it has caught up.
+     * Joins the group whose files this node has copied, and returns once it has caught up.
      *
-     * @param replaced the name of a member in whose place it comes; empty for none
+     * @param replaced the name of the member that it replaces, or empty
      */
     void join(GroupMember joining, List<NodeAddress> members, String replaced) throws IOException;
 
-    /** Waits until this node has heard of the others; at once if it is alone. */
+    /** Waits until this node has reached a quorum. Returns at once on a single node. */
     void awaitOthers() throws IOException;
 
-    /** Whether this node has what was last answered anywhere, or gets it within a moment. */
+    /** Returns whether this node has applied everything acknowledged anywhere, after a short wait if necessary. */
     boolean isCurrent();
 
     /** The last entry that was applied here. */
     long appliedIndex();
 
-    /** Waits until an entry has been applied here; answers false if it was not in time. */
+    /** Waits until an entry is applied on this node; returns false on timeout. */
     boolean awaitApplied(long index, Duration patience);
 }

@@ -43,7 +43,7 @@ public final class NodeAdmission {
         }
     }
 
-    /** At a start: refuses a node that was replaced, and reports a changed role. */
+    /** Rejects a replaced node at startup, and reports a changed role. */
     static void confirm(RootView root, GroupMap map) throws IOException {
         if (root.isAlone()) {
             return;

@@ -9,7 +9,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.topology.GroupSurvey;
 
-/** What any node answers about the replicas that it runs. */
+/** The calls that every node serves about its replicas. */
 interface NodeCalls {
     Report replicas() throws IOException;
 
@@ -27,6 +27,6 @@ interface NodeCalls {
 
     int rootGeneration() throws IOException;
 
-    /** As {@link IncomingBucket#stage}, at this node's replica of the destination. */
+    /** Runs {@link IncomingBucket#stage} on this node's replica of the destination group. */
     boolean stage(int destination, IncomingBucket.Move move, boolean frozen) throws IOException;
 }

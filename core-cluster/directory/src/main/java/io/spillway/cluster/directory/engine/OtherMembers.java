@@ -19,15 +19,14 @@ import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeClient;
 import io.spillway.cluster.link.RefusedCall;
 
-/** The other members of the directory's group, as this one calls them. */
+/** The client through which this member calls the other members of its group. */
 final class OtherMembers implements AutoCloseable {
-    static final String REMOVED = "the other nodes have removed or replaced this one. To use this machine again,"
-            + " empty its data directory and join again; \"spillway node invite\" on another node tells how";
-    /** Beyond what the other node itself waits. */
+    static final String REMOVED = "the other nodes have removed or replaced this one. To use this machine again, empty its data directory and join again; \"spillway node invite\" on another node shows how";
+    /** Added to the time that the other node itself waits. */
     private static final Duration MARGIN = Duration.ofSeconds(2);
 
     private final GroupMember self;
-    /** As many as there are members, and have been since the start. */
+    /** One client per member seen since startup. */
     private final Map<NodeAddress, NodeClient> clients;
     private final int group;
     private final boolean member;
@@ -43,12 +42,12 @@ final class OtherMembers implements AutoCloseable {
         this.clients = clients;
     }
 
-    /** The members of a group as its replica of this name calls them, over the same connections. */
+    /** Returns the client for the named replica of a group, sharing these connections. */
     OtherMembers of(int id, String replica) {
         return new OtherMembers(self.named(replica), id, true, clients);
     }
 
-    /** The members of a group as an outsider calls them; one of them may run on this node. */
+    /** Returns the client with which a non-member calls a group. One of its members may run on this node. */
     OtherMembers outside(int id) {
         return new OtherMembers(self, id, false, clients);
     }
@@ -75,7 +74,7 @@ final class OtherMembers implements AutoCloseable {
         return clients.computeIfAbsent(address, there -> new NodeClient(there, self.certificates()));
     }
 
-    /** The member that leads, if it is another one. */
+    /** Returns the leader's client, unless this member is the leader or knows none. */
     private Optional<NodeClient> leader(ReplicatedLog log) {
         return log.leader().filter(name -> !name.equals(self.name()))
                 .flatMap(log::peer)
@@ -83,11 +82,11 @@ final class OtherMembers implements AutoCloseable {
     }
 
     /**
-     * Has the leader propose an operation.
+     * Forwards an operation to the leader.
      *
-     * @param path what is to be done with it there
-     * @return empty if there is no leader, or it does not lead any more; then nothing was proposed
-     * @throws IOException if no answer came
+     * @param path the leader's route that handles it
+     * @return empty if nothing was proposed, because there is no leader or it has stepped down
+     * @throws IOException if no response arrived
      */
     Optional<Outcome> propose(ReplicatedLog log, String path, Operation operation, Duration patience)
             throws IOException {
@@ -107,7 +106,7 @@ final class OtherMembers implements AutoCloseable {
         }
     }
 
-    /** Empty if the leader is unknown or does not answer. */
+    /** Fetches the leader's read index, or returns empty if the leader is unknown or does not respond. */
     Optional<ReadBarrier.Index> readIndex(ReplicatedLog log) {
         return leader(log).flatMap(leader -> {
             try {
@@ -120,7 +119,7 @@ final class OtherMembers implements AutoCloseable {
         });
     }
 
-    /** Asks one member after the other until one answers who leads. */
+    /** Sends a request to each member in turn until the leader accepts it. */
     NodeClient.Answer askLeader(List<NodeAddress> members, String path, Duration patience) throws IOException {
         return askLeader(members, path, new byte[0], patience);
     }
@@ -154,7 +153,7 @@ final class OtherMembers implements AutoCloseable {
         };
     }
 
-    /** Whether the others have taken this one out, or had another one take its place. */
+    /** Returns whether the other members have removed or replaced this one. */
     boolean isRemoved(ReplicatedLog log) {
         return isRemoved(log.peers().stream().map(GroupMember::addressOf).toList());
     }

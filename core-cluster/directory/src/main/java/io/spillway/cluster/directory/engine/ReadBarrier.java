@@ -18,12 +18,12 @@ import io.spillway.cluster.link.RefusedCall;
  * Ratis' own ReadIndex also costs a heartbeat. The caller uses that whenever this path proves nothing.
  */
 final class ReadBarrier {
-    /** For a leader that may be frozen. */
+    /** Bounds the wait for a leader that may be frozen. */
     static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final JointQuestion<Optional<Index>> leaderIndex;
 
-    /** What the caller is going to read. */
+    /** Selects the state that must be current before the caller reads. */
     enum Scope {
         EVERYTHING,
         /** Everything except newly written objects, parts and usage notes. */

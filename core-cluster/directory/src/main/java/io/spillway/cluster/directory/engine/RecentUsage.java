@@ -27,7 +27,7 @@ final class RecentUsage {
         buckets.remove(bucket);
     }
 
-    /** Removes and returns those that have waited longest. */
+    /** Removes and returns the counts that have waited longest. */
     synchronized Map<ContainerRef, ContainerReads.Counted> take(int limit) {
         Map<ContainerRef, ContainerReads.Counted> taken = buckets.entrySet().stream().limit(limit)
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));

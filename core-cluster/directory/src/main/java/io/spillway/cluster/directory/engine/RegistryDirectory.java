@@ -18,20 +18,23 @@ import io.spillway.cluster.directory.namespace.PolicyRows;
 
 /** Accounts, buckets and settings, which every node reads from its own copy of the root's tables. */
 public interface RegistryDirectory extends SharedState, ContainerEntries {
-    /** As {@link #awaitCurrentSettings}; but with a group map, what this node has cached is enough while its lease lasts. */
+    /**
+     * Waits like {@link #awaitCurrentSettings}, except that with a group map this node's cache suffices while its lease
+     * lasts.
+     */
     void awaitRecent() throws ObjectStoreException.Unavailable;
 
-    /** Replaced whenever IAM documents change. */
+    /** Returns a token that is replaced whenever IAM documents change. */
     Object identityStamp();
 
-    /** Replaced whenever a bucket comes or goes, or a setting changes that a second site would receive. */
+    /** Returns a token that is replaced whenever a bucket is created or deleted, or a replicated setting changes. */
     Object settingsStamp();
 
     Object functionStamp();
 
     Object bucketStamp();
 
-    /** The limits that an account has of its own. */
+    /** Returns the limits set on the account itself, without defaults. */
     Map<Limit, Long> ownLimits(AccountName account);
 
     /** The other site, if there is one, its secret sealed. */
@@ -42,10 +45,10 @@ public interface RegistryDirectory extends SharedState, ContainerEntries {
     /** The namespaces for which this site is not the primary. */
     Set<NamespaceName> secondaries();
 
-    /** All webhooks, their addresses and tokens sealed. */
+    /** Returns all webhooks, with their addresses and tokens encrypted. */
     List<SealedWebhook> webhooks();
 
-    /** What a webhook has missed, newest first. */
+    /** Returns the events that were not delivered to a webhook, newest first. */
     List<MissedEvent> missed(String webhook);
 
     PolicyRows policies();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Calls the leader of a group, wherever it is. */
 final class RemoteGroup {
-    /** For a leader that may be frozen. Another one is elected in less. */
+    /** Bounds the wait for a leader that may be frozen. An election takes less time. */
     static final Duration TIMEOUT = Duration.ofSeconds(3);
     /** Longer than an election. After it, calls fail at once, so that they do not occupy the slots of requests for other groups. */
     static final Duration DOWN_AFTER = Duration.ofSeconds(5);
@@ -87,7 +87,7 @@ final class RemoteGroup {
         throw new RefusedCall(RefusedCall.CONFLICT, "metadata group " + id + " has no leader that this node can reach");
     }
 
-    /** Asks all members side by side, so that a silent one delays nothing. */
+    /** Probes all members in parallel, so that an unresponsive one delays nothing. */
     private void search() {
         if (failingSince.compareAndSet(null, System.nanoTime())) {
             leader = null;

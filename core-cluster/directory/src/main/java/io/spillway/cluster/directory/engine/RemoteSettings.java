@@ -53,7 +53,7 @@ final class RemoteSettings {
         return System.nanoTime() - fullAt >= FRESH_NANOS;
     }
 
-    /** Makes the next reader fetch, and outdates the answers that are on their way. */
+    /** Invalidates a bucket's cached settings and any responses in flight, so that the next reader fetches them. */
     void expire(ContainerRef bucket) {
         remember(bucket, new Known(-1, -1, System.nanoTime(), Optional.empty()));
     }

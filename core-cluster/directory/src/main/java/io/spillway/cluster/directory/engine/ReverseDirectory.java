@@ -21,7 +21,10 @@ public final class ReverseDirectory {
         this.router = router;
     }
 
-    /** Empty if the container has no complete index: below format level 24, and for a while after an upgrade or a restore. */
+    /**
+     * Returns a container's holdings, or empty if its index is incomplete: below format level 24, and for a while after
+     * an upgrade or a restore.
+     */
     public Optional<List<Holding>> holdings(ContainerRef container) throws ObjectStoreException {
         return router.read(container, ContainerReads::holdings);
     }

@@ -26,7 +26,7 @@ import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.namespace.NamespaceFile.SealedKey;
 import io.spillway.cluster.directory.namespace.PolicyRows;
 
-/** The part of the directory that this node answers from its own copy of {@code directory.db}. */
+/** The directory queries that this node serves from its own {@code directory.db}. */
 public abstract sealed class RootQueries
         implements
             Directory,
@@ -129,12 +129,10 @@ public abstract sealed class RootQueries
         return router.namespace().limits(account);
     }
 
-    /** All access keys, sealed. */
     public List<SealedKey> accessKeys() {
         return router.namespace().keys();
     }
 
-    /** All targets, their credentials sealed. */
     public List<SealedTarget> targets() {
         return router.namespace().targets();
     }

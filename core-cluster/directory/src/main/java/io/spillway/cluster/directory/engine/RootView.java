@@ -26,7 +26,10 @@ import org.slf4j.LoggerFactory;
 
 /** The root group as this node knows it: through its own replica while that is a working member, otherwise through a {@link RootCache}. */
 final class RootView implements AutoCloseable {
-    /** For so long after its last contact with the root, a node serves known buckets with the keys and policies that it has. */
+    /**
+     * For this long after its last contact with the root group, a node serves known buckets with its cached keys and
+     * policies.
+     */
     static final Duration LEASE = Duration.ofMinutes(5);
     private static final Logger LOG = LoggerFactory.getLogger(RootView.class);
     private static final Duration START_LIMIT = Duration.ofMinutes(10);
@@ -91,7 +94,7 @@ final class RootView implements AutoCloseable {
         }
     }
 
-    /** The start of a node without a replica of the root. */
+    /** Waits at startup until a node without a root replica has fetched its cache. */
     void awaitCache() throws IOException {
         long deadline = System.nanoTime() + START_LIMIT.toNanos();
         for (int attempt = 0; !useCache(); attempt++) {
@@ -102,8 +105,7 @@ final class RootView implements AutoCloseable {
                 LOG.info("Waiting for a quorum of the root group's members");
             }
             if (System.nanoTime() - deadline > 0 || !Waits.sleep(Duration.ofSeconds(1))) {
-                throw new IOException("this node has not reached the root group; start its members."
-                        + " If most are lost for good, run on a surviving member: spillway cluster recover");
+                throw new IOException("this node has not reached the root group; start its members. If most are permanently lost, run on a surviving member: spillway cluster recover");
             }
         }
     }
@@ -243,7 +245,7 @@ final class RootView implements AutoCloseable {
         }
     }
 
-    /** As {@link #awaitCurrent}, for callers that go on either way. */
+    /** Calls {@link #awaitCurrent}, and returns false instead of throwing. */
     boolean catchUp() {
         try {
             awaitCurrent(ReadBarrier.Scope.EVERYTHING);

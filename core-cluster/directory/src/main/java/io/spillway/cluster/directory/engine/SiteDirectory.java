@@ -8,7 +8,7 @@ import io.spillway.cluster.directory.VersionRows;
 
 /** The directory for site replication: what has changed, and the versions to send. */
 public interface SiteDirectory extends RegistryDirectory, VersionRows {
-    /** What containers tell another site, and take over from one. */
+    /** Returns the operations that send and apply replicated changes. */
     DirectoryStream stream();
 
     ChangeLog changeLog();
@@ -16,6 +16,6 @@ public interface SiteDirectory extends RegistryDirectory, VersionRows {
     /** Counts the changes of buckets, accounts, access keys, targets, policies and webhooks. */
     long registryPosition();
 
-    /** What a container holds, exactly. */
+    /** Returns a container's exact usage. */
     Usage usage(ContainerRef container) throws ObjectStoreException;
 }

@@ -16,8 +16,8 @@ import io.spillway.cluster.directory.Proposer;
 /** The directory for quotas: what accounts and buckets hold, and may hold. */
 public interface UsageDirectory extends Proposer, ContainerEntries {
     /**
-     * What an account has of each that is limited; of objects and their bytes, as they were counted last. Parts
-     * of open uploads count as bytes.
+     * Returns an account's usage for each limit. Objects and bytes are as of the last count, and parts of open uploads
+     * count as bytes.
      */
     Map<Limit, Long> holdings(AccountName account);
 
@@ -31,16 +31,16 @@ public interface UsageDirectory extends Proposer, ContainerEntries {
     /** Counts only the changed buckets that a quota depends on, {@code limit} at a time. */
     void countUsageForQuotas(int limit) throws ObjectStoreException;
 
-    /** What an account may have; what is absent is not limited. */
+    /** Returns an account's limits; an absent one is unlimited. */
     Map<Limit, Long> limits(AccountName account);
 
-    /** What each bucket holds, by account and name, as it was counted last. */
+    /** Returns each bucket's usage as of the last count, ordered by account and name. */
     List<BucketUsage> usages();
 
-    /** What a container holds and may hold. */
+    /** Returns a container's usage and quota. */
     ContainerQuota quota(ContainerRef container) throws ObjectStoreException;
 
-    /** Counts a bucket's objects one by one, corrects its figures, and answers by how much they were wrong. */
+    /** Recounts a bucket's objects, corrects its usage, and returns the difference. */
     Usage recount(ContainerRef container) throws ObjectStoreException;
 
     Groups groups();

@@ -1,7 +1,7 @@
 /**
- * The directory put together: commands are proposed to the log, entries of the log are applied to the files, a flusher
- * tells the log how far the files are on the disk, and each port of the cluster's API that the directory answers has its
- * adapter here. What a command does to a file stands in the packages beside this one.
+ * Assembles the directory: commands are proposed to the log, log entries are applied to the files, and a flusher
+ * reports how far the files are durable. The adapters for the cluster API's directory ports live here. Sibling packages
+ * define what each command does to a file.
  */
 @NullMarked
 package io.spillway.cluster.directory.engine;

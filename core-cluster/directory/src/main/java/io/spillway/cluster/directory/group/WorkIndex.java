@@ -19,13 +19,13 @@ import io.spillway.cluster.directory.sqlite.FileFormat;
 import io.spillway.cluster.directory.sqlite.LoggedFile;
 
 /**
- * Containers of the group with what there is to do for each. A row is also the sign that the container's file was made,
- * by which a missing file is told from a container that never was.
+ * Indexes the pending background work of each container in a Raft group. A row also shows that the container's file was
+ * created, which distinguishes a lost file from an unknown container.
  */
 public final class WorkIndex implements WorkQueries, AutoCloseable {
-    /** "SpGr". */
+    /** The SQLite application ID is "SpGr" in ASCII. */
     private static final int APPLICATION_ID = 0x53704772;
-    /** Formats before it were in no release, so they are not read. */
+    /** Earlier format versions were never released, and are not supported. */
     private static final int VERSION = 4;
     private static final FileFormat FORMAT = new FileFormat("group file", APPLICATION_ID, VERSION,
             List.of("""
@@ -45,13 +45,13 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
                     """
                             INSERT INTO clock VALUES (1, 0, 0)"""),
             List.of());
-    /** A group that does nothing writes no more often than this. */
+    /** An idle group stores its time at most this often. */
     private static final Duration IDLE = Duration.ofHours(1);
-    /** Rows last written, so that an entry that changes none costs no write; bounded, since it only saves work. */
+    /** Recently written rows are cached, so that a log entry that changes none causes no write. */
     private static final int REMEMBERED = 4096;
     /**
-     * So many entries of the log later, nobody asks for a dropped container any more. Until then its row stays, or a member that
-     * has removed the file sooner than others would take a late command for one of a new container.
+     * A dropped container's row stays for this many log entries. Otherwise a member that deleted the file early could
+     * mistake a late command for one of a new container.
      */
     private static final long ASKED_FOR = 1_000_000;
     private static final int FILE_THERE = 1;
@@ -108,7 +108,7 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
                 work.dropped() ? FILE_THERE : 0);
     }
 
-    /** Lists the container of a restore, before there is a log; without work if its file is missing. */
+    /** Adds a restored container before the log exists. The work is empty if its file is missing. */
     public void add(ContainerRef ref, Optional<ContainerWork> work) {
         boolean _ = file.write(database -> {
             upsert(database, ref, LogPosition.START,
@@ -118,17 +118,17 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
         });
     }
 
-    /** The group's time as of the last flush; what was applied since is told by the entries that are replayed. */
+    /** Returns the group's time as of the last flush. Log replay supplies later times. */
     public long time() {
         return file.read(database -> database.one("SELECT time FROM clock", row -> row.number(1))).orElseThrow();
     }
 
-    /** How much of the group's time has certainly passed, as of some hour ago at most; 0 if nobody has noted it. */
+    /** Returns the time that has certainly passed, at most about an hour out of date, or 0 if it was never stored. */
     public long passed() {
         return file.read(database -> database.one("SELECT passed FROM clock", row -> row.number(1))).orElseThrow();
     }
 
-    /** Notes the group's time as of an entry, so that it outlives the entry, and with it the time that has passed. */
+    /** Stores the group's time and the time that has certainly passed, so that they outlive the log entry. */
     public void noteTime(long time, long passed, long index) {
         boolean _ = file.write(database -> {
             if (database.update("UPDATE clock SET time=max(time,?1), passed=?2 WHERE time<?1 OR passed<?2-?3", time,
@@ -139,7 +139,7 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
         });
     }
 
-    /** Whether the container's file was ever made, and is not dropped. */
+    /** Returns whether the container's file was never created, was created, or has been dropped. */
     public Known known(ContainerRef ref) {
         return file.read(database -> database.one("SELECT dropped FROM work WHERE ref=?",
                 row -> row.integer(1) > 0 ? Known.DROPPED : Known.MADE, ref.value()).orElse(Known.NEVER));
@@ -151,7 +151,7 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
                 ref.value(), index)).isPresent();
     }
 
-    /** What the index knows of a container's file. */
+    /** States whether a container's file was never created, was created, or was dropped. */
     public enum Known {
         NEVER, MADE, DROPPED
     }
@@ -187,7 +187,7 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
                 row -> new ContainerRef(row.text(1)), now, after.map(ContainerRef::value).orElse(""), limit));
     }
 
-    /** Containers that hold something else than what the namespace has counted. */
+    /** Lists the containers whose usage has changed since the namespace last counted it. */
     @Override
     public List<ContainerRef> uncounted(Optional<ContainerRef> after, int limit) {
         return refs("uncounted = 1", after, limit);
@@ -203,7 +203,7 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
         return refs("lifecycle = 1", after, limit);
     }
 
-    /** Closed containers for which nothing is left to be done. */
+    /** Returns whether a container is closed and has no pending work. */
     @Override
     public boolean isDrained(ContainerRef ref) {
         return file.read(database -> database.one("""

@@ -1,7 +1,7 @@
 /**
- * The group's work index, {@code group.db}: which containers have something to be done, so that nothing walks them all.
- * It is derived: each row repeats what its container's file says, is written after every entry that changes it, and is
- * made again by replay.
+ * The group's work index, {@code group.db}, which lists the containers with pending work so that no task scans them
+ * all. Each row is derived from its container's file, is written after every log entry that changes it, and is rebuilt
+ * by replay.
  */
 @NullMarked
 package io.spillway.cluster.directory.group;

@@ -22,7 +22,7 @@ final class AccountTotals {
               former=former+excluded.former, former_bytes=former_bytes+excluded.former_bytes,
               uploads=uploads+excluded.uploads, part_bytes=part_bytes+excluded.part_bytes;""";
 
-    /** One script. */
+    /** The SQL script that creates and fills the totals. */
     static final String MIGRATION = """
             ALTER TABLE usage ADD uploads INTEGER NOT NULL DEFAULT 0;
             ALTER TABLE usage ADD part_bytes INTEGER NOT NULL DEFAULT 0;
@@ -49,7 +49,7 @@ final class AccountTotals {
         return NamespaceSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24);
     }
 
-    /** The account's buckets that hold a name, at any level. */
+    /** Counts the account's buckets that reserve a name. It works at any format level. */
     static long buckets(Database file, AccountName account) {
         return file.one(exist(file)
                 ? "SELECT named FROM account_total WHERE account=?"

@@ -7,7 +7,7 @@ import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.state.StatePlace;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** Finds and deletes what {@code directory.db} holds of a kind of the catalogue. */
+/** Finds and deletes the rows of one {@link StateKind} in {@code directory.db}. */
 final class CataloguedRows {
     private CataloguedRows() {}
 

@@ -15,11 +15,14 @@ import io.spillway.cluster.directory.topology.BucketHome;
 import io.spillway.cluster.directory.topology.BucketLoad;
 import io.spillway.cluster.directory.topology.GroupMap;
 
-/** The group map and the homes of buckets. Every request asks, so an instance caches them until the file replaces it after a change. */
+/**
+ * Caches the group map and each bucket's Raft group, which every request needs. The instance is replaced when either
+ * changes.
+ */
 public final class GroupRows {
-    /** More buckets than a node serves at a time. */
+    /** This exceeds the number of buckets that a node serves at a time. */
     private static final int CACHED = 16_384;
-    /** A home's text begins with the group's number. */
+    /** A stored bucket assignment begins with the group's number. */
     private static final String HOMES = " FROM meta1 m LEFT JOIN setting s ON s.name='" + BucketHome.PREFIX
             + "'||m.ref ";
     private static final String GROUP = "coalesce(CAST(s.value AS INTEGER), 0)";
@@ -64,7 +67,7 @@ public final class GroupRows {
                 row -> new ContainerRef(row.text(1)), after.map(ContainerRef::value).orElse(""), group, limit));
     }
 
-    /** All active buckets, as they were last counted. */
+    /** Returns the last counted load of every active bucket. */
     public List<BucketLoad> loads() {
         return file.read(database -> database.all(
                 "SELECT m.ref, " + GROUP + ", coalesce(u.objects + u.former, 0)" + HOMES

@@ -11,15 +11,14 @@ import io.spillway.cluster.directory.sqlite.Database;
 
 /** The IAM documents of accounts, as rows of the table {@code setting}; see docs/internals/formats/identities.md. */
 public final class IdentityRows {
-    /** Followed by the account. */
+    /** The prefix of an account's revision row, followed by the account's name. */
     public static final String REVISIONS = "iam/revision/";
 
-    /** As the expected revision: the account has no documents, and is created if it is missing. */
+    /** This expected revision means that the account has no documents, and is created if missing. */
     public static final String NEW_ACCOUNT = "new";
 
     private IdentityRows() {}
 
-    /** What the names of an account's documents begin with. */
     public static String documents(AccountName account) {
         return "iam/document/" + account + "/";
     }

@@ -8,7 +8,7 @@ import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** The namespace's own log: which thing a command has changed. */
+/** The namespace's change log, which records the entity that each command changed. */
 final class NamespaceChanges {
     private static final int KEPT = 10_000;
 
@@ -20,7 +20,7 @@ final class NamespaceChanges {
 
     private record Thing(Kind kind, String name) {}
 
-    /** Notes what an applied command has changed, and forgets the oldest entries. */
+    /** Logs an applied command, and deletes the oldest entries. */
     static void note(Database file, NamespaceCommand command, Origin origin, long now) {
         thing(command).ifPresent(thing -> {
             long position = last(file) + 1;
@@ -59,7 +59,7 @@ final class NamespaceChanges {
             case NamespaceCommand.RemoveWebhook(String name) -> Optional.of(new Thing(Kind.WEBHOOK, name));
             case NamespaceCommand.SwapSetting _ -> Optional.empty();
             case NamespaceCommand.OfNamespace _ -> Optional.empty();
-            // Steps on the way, and figures.
+            // Intermediate steps and statistics are not logged.
             case NamespaceCommand.ReserveName _,NamespaceCommand.AdoptContainer _,NamespaceCommand.ReclaimName _,NamespaceCommand.PutSite _,NamespaceCommand.RemoveSite _,NamespaceCommand.BeginClosing _,NamespaceCommand.Forget _,NamespaceCommand.SealAccessKeys _,NamespaceCommand.CountUsage _,NamespaceCommand.RecordRun _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,NamespaceCommand.RaiseLevel _,NamespaceCommand.NoteMissed _ ->
                 Optional.empty();
         };

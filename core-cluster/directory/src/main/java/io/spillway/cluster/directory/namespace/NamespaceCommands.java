@@ -110,7 +110,10 @@ final class NamespaceCommands {
         return new Outcome.Created(entry);
     }
 
-    /** The name is given again under the same numbers, whichever site gives it next. */
+    /**
+     * Registers another site's container with its incarnation number, so that both sites number the name's next use
+     * alike.
+     */
     private static Outcome adopt(Database file, ContainerEntry container) {
         Optional<ContainerEntry> known = NamespaceRows.byRef(file, container.ref());
         if (known.isPresent()) {
@@ -265,7 +268,7 @@ final class NamespaceCommands {
             return new Outcome.Refused(new Refusal.ConditionFailed());
         }
         for (Count count : counts) {
-            // One that drains is empty, and must not count for a later namesake of its account.
+            // A draining container is empty, and must not count for a later account of the same name.
             if (NamespaceRows.byRef(file, count.container()).filter(entry -> entry.state() != State.DRAINING)
                     .isPresent()) {
                 NamespaceRows.count(file, count);

@@ -45,16 +45,16 @@ import org.slf4j.LoggerFactory;
 /** The open {@code directory.db}. */
 public final class NamespaceFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NamespaceFile.class);
-    /** More names than a node serves at a time; what is not kept is read again. */
+    /** This exceeds the number of buckets that a node serves at a time. Others are read from the file. */
     private static final int NAMES_KEPT = 4096;
 
     private final LoggedFile file;
     private final InstantSource clock;
-    /** By message; bounded by the number of rows. */
+    /** The damage found, keyed by message and so bounded by the number of rows. */
     private final Map<String, Damage> damages = new ConcurrentHashMap<>();
     /**
-     * Entries by name, since every request asks for one. A commit that changes any begins another map before it is
-     * answered; who has read the file before puts what it found into a map that nobody sees any more.
+     * Caches entries by name, since every request needs one. A commit that changes a name replaces the map before it is
+     * acknowledged, so a stale reader fills only the discarded map.
      */
     private volatile Map<ContainerName, ContainerEntry> names = new ConcurrentHashMap<>();
 
@@ -123,7 +123,7 @@ public final class NamespaceFile implements AutoCloseable {
         return appliedIndex() >= 0;
     }
 
-    /** Writes a consistent copy, synced, to a path where nothing is. Writers and readers go on. */
+    /** Writes and syncs a consistent snapshot to a new file, without blocking writers or readers. */
     public void copyTo(Path copy) {
         file.copyTo(copy, () -> true);
         Database.sync(copy);
@@ -237,12 +237,12 @@ public final class NamespaceFile implements AutoCloseable {
         }
     }
 
-    /** The damaged rows that somebody has met since the start. */
+    /** Returns the damaged rows found since startup. */
     public List<Damage> damages() {
         return List.copyOf(damages.values());
     }
 
-    /** Whoever holds this name: creating, active or closing. */
+    /** Finds the creating, active or closing container with this name. */
     public Optional<ContainerEntry> byName(ContainerName name) {
         Map<ContainerName, ContainerEntry> kept = names;
         ContainerEntry known = kept.get(name);
@@ -276,7 +276,7 @@ public final class NamespaceFile implements AutoCloseable {
                 limit));
     }
 
-    /** Containers whose creation or removal is not over, by reference. */
+    /** Lists the containers that are being created or deleted, ordered by reference. */
     public List<ContainerEntry> unsettled(Optional<ContainerRef> after, int limit) {
         return read(
                 database -> NamespaceRows.unsettled(database, this::tell, after.map(ContainerRef::value).orElse(""),
@@ -287,22 +287,20 @@ public final class NamespaceFile implements AutoCloseable {
         return read(database -> NamespaceRows.usage(database, account));
     }
 
-    /** As last counted. Needs format level 24. */
+    /** Returns an account's open uploads as last counted. It needs format level 24. */
     public OpenUploads openUploads(AccountName account) {
         return read(database -> AccountTotals.uploads(database, account));
     }
 
-    /** What each bucket holds, as it was counted last. */
+    /** Returns each bucket's usage as last counted. */
     public List<BucketUsage> usages() {
         return read(NamespaceRows::usages);
     }
 
-    /** All access keys, sealed. */
     public List<SealedKey> keys() {
         return read(database -> NamespaceRows.keys(database, this::tell));
     }
 
-    /** All targets, their credentials sealed. */
     public List<SealedTarget> targets() {
         return read(RegistryRows::targets);
     }
@@ -321,32 +319,31 @@ public final class NamespaceFile implements AutoCloseable {
         return read(NamespaceTable::sites);
     }
 
-    /** All webhooks, their addresses and tokens sealed. */
     public List<SealedWebhook> webhooks() {
         return read(RegistryRows::webhooks);
     }
 
-    /** What is kept for all nodes under names that begin so. */
+    /** Returns the cluster-wide settings whose names have this prefix. */
     public Map<String, String> settings(String prefix) {
         return read(database -> RegistryRows.settings(database, prefix));
     }
 
-    /** Verifies no checksum, so it also lists damaged rows. */
+    /** Lists setting names without verifying checksums, so damaged rows are included. */
     public List<String> settingNames(String prefix) {
         return read(database -> RegistryRows.settingNames(database, prefix));
     }
 
-    /** What is kept for all nodes under this name. */
+    /** Returns the cluster-wide setting with this name. */
     public Optional<String> setting(String name) {
         return read(database -> RegistryRows.findSetting(database, name));
     }
 
-    /** What a webhook has missed, newest first. */
+    /** Returns the events that a webhook missed, newest first. */
     public List<MissedEvent> missed(String webhook) {
         return read(database -> RegistryRows.missed(database, webhook));
     }
 
-    /** Whether anything stands here that only the master key opens. */
+    /** Returns whether the file holds anything sealed with the master key. */
     public boolean holdsSecrets() {
         return read(database -> StateKind.where(StateKind::isSealed).stream()
                 .anyMatch(kind -> CataloguedRows.exist(database, kind)));
@@ -357,13 +354,12 @@ public final class NamespaceFile implements AutoCloseable {
         return read(database -> NamespaceRows.limits(database, account));
     }
 
-    /** All accounts, by name. */
     public List<AccountName> accounts() {
         return read(database -> database.all("SELECT name FROM account ORDER BY name",
                 row -> new AccountName(row.text(1))));
     }
 
-    /** What is known of a key, its secret sealed. */
+    /** An access key with its sealed secret. */
     public record SealedKey(KeyEntry entry, SealedSecret secret) {
         public String id() {
             return entry.id();

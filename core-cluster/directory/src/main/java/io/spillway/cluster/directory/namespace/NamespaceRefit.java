@@ -31,13 +31,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts a copy of the namespace's file, or an empty one, in order for a new log: one transaction from the opening to
- * {@link #commit}.
+ * Prepares a backup of {@code directory.db}, or an empty file, for a new Raft log. Everything up to {@link #commit} is
+ * one transaction.
  */
 public final class NamespaceRefit implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NamespaceRefit.class);
 
-    /** More often than this no name has been given. */
+    /** No bucket name is expected to be reused more often than this. */
     private static final long INCARNATIONS = 1_000_000;
 
     private final Database file;
@@ -47,19 +47,19 @@ public final class NamespaceRefit implements AutoCloseable {
         file.update("BEGIN IMMEDIATE");
     }
 
-    /** Reads a copy through and makes sure that it is whole. */
+    /** Runs an integrity check on a backup. */
     public static void check(Path copy) throws UnusableCopyException {
         try (Database file = Database.open(copy, NamespaceSchema.FORMAT)) {
             file.requireIntegrity();
             if (file.one("SELECT term FROM namespace", row -> row.number(1)).isEmpty()) {
-                throw new UnusableCopyException("it has lost the row about itself");
+                throw new UnusableCopyException("its header row is missing");
             }
         } catch (DamagedFileException e) {
             throw new UnusableCopyException(String.valueOf(e.getMessage()), e);
         }
     }
 
-    /** Opens a copy that nobody else has open; where there is none, an empty file is made. */
+    /** Opens a backup for exclusive use, or creates an empty file if there is none. */
     public static NamespaceRefit open(Path path) {
         if (!Files.exists(path)) {
             Database.create(path, NamespaceSchema.FORMAT, _ -> {});
@@ -76,13 +76,16 @@ public final class NamespaceRefit implements AutoCloseable {
         return NamespaceRows.all(file);
     }
 
-    /** How often the name has been given to the account, as far as this file knows. */
+    /** Returns how many containers of the account have had this name, according to this file. */
     public long lastIncarnation(AccountName account, ContainerName name) {
         return file.one("SELECT last FROM incarnation WHERE account=? AND name=?", row -> row.number(1),
                 account.value(), name.value()).orElse(0L);
     }
 
-    /** Which incarnation a reference is of, which it does not say itself; empty if it is none of this name. */
+    /**
+     * Searches for the incarnation number that hashes to a reference. Returns empty if the reference belongs to another
+     * name.
+     */
     public static Optional<Long> incarnationOf(ContainerRef ref, AccountName account, ContainerName name) {
         for (long incarnation = 1; incarnation <= INCARNATIONS; incarnation++) {
             if (NamespaceCommands.reference(account, name, incarnation).equals(ref)) {
@@ -92,7 +95,7 @@ public final class NamespaceRefit implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Lists a container that the file does not know. */
+    /** Adds a container that the backup does not list. */
     public void add(ContainerEntry entry) {
         NamespaceName namespace = entry.name().namespace();
         if (!NamespaceTable.exists(file, namespace)) {
@@ -118,17 +121,17 @@ public final class NamespaceRefit implements AutoCloseable {
                 .ifPresent(entry -> NamespaceRows.move(file, entry, ContainerEntry.State.DRAINING));
     }
 
-    /** Forgets a container of which nothing is left but its name. */
+    /** Removes the entry of a container whose file no longer exists. */
     public void remove(ContainerRef container) {
         file.update("DELETE FROM meta1 WHERE ref=?", container.value());
     }
 
-    /** Begins to count anew what accounts hold. */
+    /** Deletes all usage counts, so that they can be rebuilt. */
     public void forgetUsage() {
         file.update("DELETE FROM usage");
     }
 
-    /** Counts what one container holds, up to its last change. */
+    /** Stores one container's usage. */
     public void count(Count count) {
         NamespaceCommands.addAccount(file, count.account());
         NamespaceRows.count(file, count);
@@ -164,13 +167,13 @@ public final class NamespaceRefit implements AutoCloseable {
                 .forEach(kind -> CataloguedRows.delete(file, kind));
     }
 
-    /** Has the node take no writes, if there is another site: that one may have more than the backup. */
+    /** Blocks writes in paired namespaces, because the peer site may be ahead of the backup. */
     public void fence() {
         NamespaceTable.sites(file).forEach((namespace, site) -> NamespaceCommands.apply(file,
                 NamespaceCommand.pairing(namespace, Optional.of(site.in(SealedSite.Role.RESTORED))), 0));
     }
 
-    /** Ends the work: no entry of a log has been applied, and the next term is above this one and the file's own. */
+    /** Resets the log position and commits. The next term will exceed both the given one and the file's own. */
     public void commit(long term) {
         StateKind.where(kind -> kind.restore() == StateKind.Restore.RESET)
                 .forEach(kind -> CataloguedRows.delete(file, kind));

@@ -66,7 +66,7 @@ final class NamespaceRows {
                 entry.storagePolicy().isPresent() ? entry.storagePolicy().get().value() : null, state.name());
     }
 
-    /** The rows that are as they were written. One that is damaged is told and left out, so that it stops nobody else. */
+    /** Returns a query's intact rows. Damaged rows are reported and skipped, so that they do not block the others. */
     private static <T> List<T> sound(Database file, Consumer<DamagedRowException> damage, String query,
             Row.Reader<T> reader, Object... values) {
         return file.all(query, row -> {
@@ -83,7 +83,7 @@ final class NamespaceRows {
         return file.all(ENTRY + "ORDER BY ref", NamespaceRows::entry);
     }
 
-    /** Whoever holds this name: creating, active or closing. */
+    /** Finds the creating, active or closing container with this name. */
     static Optional<ContainerEntry> byName(Database file, ContainerName name) {
         return file.one(ENTRY + "WHERE name=? AND state<>'DRAINING'", NamespaceRows::entry, name.value());
     }
@@ -108,7 +108,7 @@ final class NamespaceRows {
                 row -> new ContainerRef(row.text(1)), after, limit);
     }
 
-    /** Containers whose creation or removal is not over. */
+    /** Lists the containers that are being created or deleted. */
     static List<ContainerEntry> unsettled(Database file, Consumer<DamagedRowException> damage, String after,
             int limit) {
         return sound(file, damage, ENTRY + "WHERE state<>'ACTIVE' AND ref>? ORDER BY ref LIMIT ?", NamespaceRows::entry,
@@ -132,7 +132,7 @@ final class NamespaceRows {
                 account.value());
     }
 
-    /** What each bucket holds, by account and name. */
+    /** Returns each bucket's usage, ordered by account and name. */
     static List<BucketUsage> usages(Database file) {
         return file.all("""
                 SELECT m.account, m.name, coalesce(u.objects, 0), coalesce(u.bytes, 0), coalesce(u.former, 0),
@@ -179,7 +179,7 @@ final class NamespaceRows {
         try {
             row.require("access_key", 10);
         } catch (DamagedRowException e) {
-            throw new DamagedRowException("access key " + id + " is not accepted any more; make its owner another one: "
+            throw new DamagedRowException("access key " + id + " is no longer accepted; create a new key for its owner: "
                     + e.getMessage());
         }
         return new NamespaceFile.SealedKey(new KeyEntry(id, new AccountName(account),

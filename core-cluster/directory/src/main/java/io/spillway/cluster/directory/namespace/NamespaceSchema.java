@@ -8,7 +8,7 @@ import io.spillway.cluster.directory.sqlite.FileFormat;
 
 /** The tables of {@code directory.db}. Its version is the appliance's format level, so every level has a migration here. */
 final class NamespaceSchema {
-    /** "SpDi". */
+    /** The SQLite application ID is "SpDi" in ASCII. */
     private static final int APPLICATION_ID = 0x53704469;
 
     private static final int VERSION = 10;

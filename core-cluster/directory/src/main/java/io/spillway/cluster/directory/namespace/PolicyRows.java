@@ -39,7 +39,7 @@ public final class PolicyRows {
                 policy));
     }
 
-    /** Widest first. */
+    /** Returns the lifecycle pauses, widest scope first. */
     public List<LifecyclePause> lifecyclePauses() {
         return namespace.read(
                 file -> file.all("SELECT account, container, since FROM lifecycle_pause ORDER BY container, account",
@@ -49,7 +49,7 @@ public final class PolicyRows {
                                 Instant.ofEpochMilli(row.number(3)))));
     }
 
-    /** Newest first. */
+    /** Returns a policy's runs, newest first. */
     public List<PolicyRunRecord> runs(String policy) {
         return namespace.read(file -> file.all("SELECT value FROM policy_run WHERE name=? ORDER BY number DESC LIMIT ?",
                 PolicyRows::run,

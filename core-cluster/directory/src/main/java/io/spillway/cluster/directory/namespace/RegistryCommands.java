@@ -21,7 +21,7 @@ import io.spillway.cluster.directory.SealedWebhook;
 import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** How targets and policies come into the registry's tables. */
+/** Applies the commands that change targets, webhooks, sites, settings and policies. */
 final class RegistryCommands {
     private RegistryCommands() {}
 

@@ -61,7 +61,7 @@ final class RegistryRows {
         });
     }
 
-    /** Those whose names begin so. */
+    /** Returns the settings whose names have this prefix. */
     static Map<String, String> settings(Database file, String prefix) {
         Map<String, String> found = new TreeMap<>();
         file.all("SELECT name, value, crc FROM setting WHERE name>=? AND name<?", RegistryRows::setting, prefix,

@@ -1,7 +1,7 @@
 /**
- * The namespace's tables, {@code directory.db}: meta0 (which group holds which prefixes), meta1 (which containers there
- * are, and whose), accounts with their usage, access keys, targets and policies. One file of the group like any container's: it applies
- * commands of the log and knows how far it has come.
+ * The namespace's tables in {@code directory.db}: meta0 (prefixes by group), meta1 (containers and their owners),
+ * accounts with their usage, access keys, targets and policies. Like a container's file, it applies log commands and
+ * records the last applied entry.
  */
 @NullMarked
 package io.spillway.cluster.directory.namespace;

@@ -2,20 +2,20 @@ package io.spillway.cluster.directory.raft;
 
 import java.util.List;
 
-/** What applies the log's entries to the directory's files. */
+/** Applies the log's entries to the directory's files. */
 public interface BatchApplier {
     /**
-     * Applies one entry. Called by one thread, in the order of the log; on start again for every entry behind the durable
-     * index, so an implementation passes over what a file has applied already. The same operation may also stand in two
-     * entries, when a proposal was repeated because its first answer was lost: it carries an id of its own for that.
+     * Applies one entry. One thread calls it, in log order. At startup every entry after the durable index is replayed,
+     * so an implementation must skip what a file already has. A retried operation may appear in two entries, and is
+     * deduplicated by its ID.
      *
-     * @return one answer per operation, in their order; a refusal is an answer
-     * @throws RuntimeException if the entry cannot be applied: the log stops until {@link #canGoOn}, and is then opened
-     *         again, so that the entry comes once more
+     * @return one outcome per operation, in order; a refusal is an outcome
+     * @throws RuntimeException if the entry cannot be applied: the log stops until {@link #canGoOn}, then reopens and
+     *     replays the entry
      */
     List<byte[]> apply(LogPosition position, List<byte[]> operations);
 
-    /** Whether what made {@link #apply} fail has passed. */
+    /** Returns whether the cause of a failure in {@link #apply} has cleared. */
     default boolean canGoOn() {
         return false;
     }

@@ -28,11 +28,11 @@ final class Batcher implements AutoCloseable {
         CompletableFuture<List<byte[]>> append(byte[] entry) throws ProposalOutcomeUnknown, InterruptedException;
     }
 
-    /** One for each stage: sending, syncing, acknowledging and applying. */
+    /** One log entry may be in flight for each stage: sending, syncing, acknowledging and applying. */
     private static final int MAX_IN_FLIGHT = 4;
     /** With this many cores, a single operation is worth an entry of its own. */
     private static final int AMPLE_CORES = 64;
-    /** By so much a wait may last longer than its caller asked for. */
+    /** A wait may exceed its caller's timeout by up to this interval. */
     private static final Duration LOOK_EVERY = Duration.ofMillis(200);
     /** Ratis is ready again in well under this after it stepped down. */
     static final Duration RETRY_PAUSE = Duration.ofMillis(50);
@@ -76,7 +76,7 @@ final class Batcher implements AutoCloseable {
         Thread.ofVirtual().name("directory-log-deadlines").start(this::endWaits);
     }
 
-    /** Ends the waits that last too long. To look at all of them now and then costs less than a timer for each. */
+    /** Fails overdue proposals. A periodic scan is cheaper than a timer for each. */
     private void endWaits() {
         try {
             while (!thread.join(LOOK_EVERY)) {
@@ -119,7 +119,10 @@ final class Batcher implements AutoCloseable {
         return waiting.size() >= wanted || Frame.emptySize() + waitingBytes.get() > settings.maxEntryBytes();
     }
 
-    /** The operations of an entry that overlaps others. With fewer than four cores, the active writers are not split. */
+    /**
+     * Returns the target batch size of an entry that overlaps others. With fewer than four cores, the active writers
+     * are not split.
+     */
     private int share() {
         int stages = Math.clamp(settings.cores() / 2, 1, MAX_IN_FLIGHT);
         return Math.min(Math.max(Math.ceilDiv(active, stages), AMPLE_CORES / settings.cores()), settings.maxBatch());
@@ -208,7 +211,7 @@ final class Batcher implements AutoCloseable {
         inFlight.remove();
     }
 
-    /** Lets what waits be written, within the bound of one entry's retries, and stops. */
+    /** Writes the queued operations, for at most one entry's retry period, and stops. */
     @Override
     public void close() {
         synchronized (this) {

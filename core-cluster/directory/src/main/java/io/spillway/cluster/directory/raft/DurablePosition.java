@@ -10,8 +10,8 @@ import java.util.zip.CRC32C;
 import io.spillway.cluster.api.file.FileTrees;
 
 /**
- * The file {@code durable}: up to where in the log everything is safe in the directory's own files. Replay starts behind
- * it, and the log is purged up to it, so it never runs ahead of those files.
+ * The file {@code durable}, which holds the log position up to which the directory's files are synced. Replay starts
+ * after it and the log is purged up to it, so it must never be ahead of those files.
  */
 final class DurablePosition {
     private static final String FORMAT = "spillway-durable-1";

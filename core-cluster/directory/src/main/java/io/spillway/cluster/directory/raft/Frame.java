@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How operations, and their answers, stand in one message: a format byte, their number, and each behind its length
- * (32-bit, big end first).
+ * Encodes operations or outcomes as one message: a format byte, the count, and each item prefixed with its length
+ * (32-bit big-endian).
  */
 final class Frame {
     private static final byte FORMAT = 1;
@@ -14,7 +14,7 @@ final class Frame {
 
     private Frame() {}
 
-    /** Bytes that a message with this item has more than one without it. */
+    /** Returns the bytes that an item adds to a message. */
     static int sizeOf(byte[] item) {
         return Integer.BYTES + item.length;
     }

@@ -8,11 +8,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One question for all who want to know the same at once. Each gets the answer to a question that was sent after they asked, never to
- * one that was already on its way.
+ * Shares one request among concurrent callers. Each caller gets the response to a request sent after its call, never to
+ * one that was already in flight.
  */
 public final class JointQuestion<T> {
-    /** For which the next question waits for the answer to the one before. */
+    /** The longest that a request waits for the response to the previous one. */
     private static final long LONGEST_MILLIS = 1000;
     /**
      * A follower's read waits for the commit index, which the leader sends in a heartbeat after each read. That heartbeat carries none while an
@@ -31,7 +31,7 @@ public final class JointQuestion<T> {
         this(question, REPEAT_AFTER);
     }
 
-    /** @param repeatAfter when an open question is sent again; never if it is a second or more */
+    /** @param repeatAfter the delay before an unanswered request is resent; never if it is a second or more */
     public JointQuestion(Supplier<CompletableFuture<T>> question, Duration repeatAfter) {
         this(question, repeatAfter, Duration.ofMillis(LONGEST_MILLIS));
     }
@@ -57,8 +57,8 @@ public final class JointQuestion<T> {
         if (before.isDone()) {
             send(answer);
         } else {
-            // The thread that brings an answer may be the one that applies entries, which must not wait for another answer.
-            // The one before may never be answered, if the node that it went to has died.
+            // The response may arrive on the applier thread, which must not wait for another one. The previous request
+            // may never complete if its node has died.
             var _ = before.copy().orTimeout(maxWait.toMillis(), TimeUnit.MILLISECONDS)
                     .whenCompleteAsync((_, _) -> send(answer), Thread::startVirtualThread);
         }

@@ -18,7 +18,7 @@ import org.apache.ratis.util.SizeInBytes;
 
 /** Reads a log offline, including entries that its group may not have committed. */
 public final class LogEntries {
-    /** More than any setting allows an entry. */
+    /** Larger than any configurable entry size. */
     private static final int LARGEST_ENTRY = 32 << 20;
 
     private LogEntries() {}
@@ -59,7 +59,7 @@ public final class LogEntries {
         return next - 1;
     }
 
-    /** Up to where the directory's files hold everything. */
+    /** Returns the position up to which the directory's files are durable. */
     public static LogPosition durable(Path log) throws IOException {
         return new DurablePosition(log).load().orElse(LogPosition.START);
     }

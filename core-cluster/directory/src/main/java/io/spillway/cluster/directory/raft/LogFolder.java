@@ -21,20 +21,20 @@ import org.apache.ratis.protocol.RaftPeer;
 
 /** Where Ratis keeps the log, its last vote, and the members of the group. */
 final class LogFolder {
-    /** One group for now; its id is fixed, since the folder is named after it. */
+    /** Each Ratis server runs one group. Its ID is fixed, because it names the folder. */
     static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(0x5350494c4c574159L, 1));
     private static final String VOTE = "raft-meta";
     private static final String MEMBERS = "raft-meta.conf";
     private static final String TERM = "term";
     private static final String VOTED_FOR = "votedFor";
-    /** Tells a log that has begun behind files from one that was lost. */
+    /** This marker distinguishes an empty log that starts after copied files from a log that was lost. */
     private static final String BEHIND_FILES = "begins-behind-files";
 
-    /** Of all groups. */
+    /** The folder in which Ratis looks for groups. */
     private final Path groups;
     private final Path parent;
     private final Path folder;
-    /** Beside the folder of all groups, in which Ratis looks for groups. */
+    /** The staging folder lies outside the groups' folder, so that Ratis does not mistake it for a group. */
     private final Path fresh;
     private final Path former;
 
@@ -54,7 +54,7 @@ final class LogFolder {
         return Files.exists(current().resolve(VOTE));
     }
 
-    /** All members as of the last change that reached this one; none if they are not known here. */
+    /** Returns the members in the last Raft configuration stored here, or an empty list if none is stored. */
     List<Peer> members() throws IOException {
         if (!Files.exists(current().resolve(MEMBERS))) {
             return List.of();
@@ -75,7 +75,7 @@ final class LogFolder {
         FileTrees.sync(current());
     }
 
-    /** Whether it holds what it should: its segments, or nothing yet. */
+    /** Returns whether the log has its segments, or is marked as not having any yet. */
     boolean isWhole() throws IOException {
         return isBegun() && (hasSegments() || Files.exists(folder.resolve(BEHIND_FILES)));
     }
@@ -86,16 +86,16 @@ final class LogFolder {
         }
     }
 
-    /** From now on, a log without segments was lost. */
+    /** Removes the empty-log marker. From now on, a log without segments counts as lost. */
     void hasSegment() throws IOException {
         Files.deleteIfExists(folder.resolve(BEHIND_FILES));
     }
 
     /**
-     * Begins the log anew behind a position up to which the directory's files hold everything. The last vote stays, so that this
+     * Starts a new log after a position that the directory's files have reached. The last vote is kept, so that this
      * member never votes twice.
      *
-     * @param only the only member of a new group; without it, the members stay those that are known here, or come from the leader
+     * @param only the sole member of a new group; if empty, the known members stay, or come from the leader
      */
     void beginBehind(LogPosition position, Optional<RaftPeer> only) throws IOException {
         FileTrees.delete(fresh);
@@ -123,7 +123,7 @@ final class LogFolder {
         swap();
     }
 
-    /** Ends a swap that was cut short. */
+    /** Completes an interrupted folder swap. */
     void finish() throws IOException {
         if (!Files.exists(folder) && Files.exists(fresh.resolve(BEHIND_FILES))) {
             swap();

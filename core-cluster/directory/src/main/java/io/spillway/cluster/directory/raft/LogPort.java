@@ -36,7 +36,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.local.LocalServerChannel;
  * Member names are unique across groups, and the port passes each message to the member that it is addressed to.
  */
 final class LogPort {
-    /** By address; a port is open while it has members. */
+    /** Holds the open ports by address; a port stays open while it has members. */
     private static final Map<String, LogPort> OPEN = new HashMap<>();
     private static final EventLoopGroup IDLE = new DefaultEventLoopGroup(1,
             Thread.ofPlatform().name("directory-log-port").daemon().factory());

@@ -1,13 +1,13 @@
 package io.spillway.cluster.directory.raft;
 
 /**
- * A place in the log.
+ * A position in the Raft log.
  *
- * @param term of the leader that wrote the entry
- * @param index of the entry, ascending; the entries of the log's own keeping leave gaps
+ * @param term the term of the leader that wrote the entry
+ * @param index the entry's index; Raft's internal entries leave gaps
  */
 public record LogPosition(long term, long index) implements Comparable<LogPosition> {
-    /** Before the first entry. */
+    /** This position precedes the first log entry. */
     public static final LogPosition START = new LogPosition(0, -1);
 
     @Override

@@ -33,8 +33,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands entries to the applier. There are no snapshot files: what Ratis takes for a snapshot is the durable position of
- * the directory's files, and it purges the log behind that.
+ * Passes entries to the applier. There are no snapshot files: Ratis is given the durable position of the directory's
+ * files as its snapshot, and purges the log up to it.
  */
 final class LogStateMachine extends BaseStateMachine {
     /** A joining member is offered a snapshot once for each attempt. */
@@ -51,7 +51,7 @@ final class LogStateMachine extends BaseStateMachine {
     /** The last change of members that was applied, until it is known to be on disk. */
     private final AtomicReference<@Nullable LogEntryProto> unsyncedMembers = new AtomicReference<>();
     private volatile @Nullable LogPosition durable;
-    /** What Ratis was last told; it asks for a new snapshot only when this lies behind what has been applied. */
+    /** The position last reported to Ratis, which requests a new snapshot only when later entries have been applied. */
     private volatile @Nullable LogPosition published;
     private volatile @Nullable Throwable fault;
     private volatile boolean logBroken;
@@ -59,7 +59,7 @@ final class LogStateMachine extends BaseStateMachine {
     private volatile boolean leads;
     private volatile boolean admitted;
     private volatile long purgeable = Long.MAX_VALUE;
-    /** What Ratis has as its snapshot. It ends the member when it is told an earlier one, also after a restart. */
+    /** The snapshot index that Ratis holds. Reporting a lower one terminates the member, even after a restart. */
     private long purged;
     private volatile @Nullable Thread writer;
     private @Nullable Path syncedSegment;
@@ -77,7 +77,7 @@ final class LogStateMachine extends BaseStateMachine {
         this.purged = durable().index();
     }
 
-    /** Done when this member leads and every entry of earlier runs has been applied. */
+    /** Completes when this member is the leader and has applied every entry of earlier runs. */
     CompletableFuture<Void> ready() {
         return ready;
     }
@@ -114,7 +114,7 @@ final class LogStateMachine extends BaseStateMachine {
     }
 
     void publishDurable(LogPosition position) throws IOException {
-        // Read before the operation's index, which is written first: so no operation is passed over.
+        // Read this before the operation's index, which is written first, so that no operation is skipped.
         TermIndex applied = getLastAppliedTermIndex();
         LogPosition reached = position.index() >= lastOperation && applied.getIndex() > position.index()
                 ? new LogPosition(applied.getTerm(), applied.getIndex())
@@ -148,7 +148,7 @@ final class LogStateMachine extends BaseStateMachine {
         return position == null ? null : new FileListSnapshotInfo(List.of(), position.term(), position.index());
     }
 
-    /** The log is purged up to the answer; never past this, whatever is durable. */
+    /** Sets the last index that may be purged, even if later entries are durable. */
     void keepBehind(long index) {
         purgeable = index;
 
@@ -166,7 +166,7 @@ final class LogStateMachine extends BaseStateMachine {
         return upTo;
     }
 
-    /** A copy is made while this member is stopped, and then it starts anew. So this one never answers. */
+    /** The future never completes, because the member is stopped for the copy and then restarted. */
     @Override
     public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(RoleInfoProto role, TermIndex first) {
         fallenBehind.run();
@@ -183,7 +183,7 @@ final class LogStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Asked when everything is applied that had been answered anywhere before the question. */
+    /** Serves as the read barrier: Ratis calls it once everything acknowledged before the request is applied. */
     @Override
     public CompletableFuture<Message> query(Message question) {
         return CompletableFuture.completedFuture(Message.EMPTY);
@@ -207,7 +207,7 @@ final class LogStateMachine extends BaseStateMachine {
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
             return CompletableFuture.completedFuture(Message.valueOf(ByteString.copyFrom(Frame.join(answers))));
         } catch (RuntimeException | Error e) {
-            // An entry that was passed over would leave the files behind the log for ever: nothing is applied any more.
+            // Stop applying, because a skipped entry would leave the files inconsistent with the log forever.
             fault = e;
             return CompletableFuture.failedFuture(e);
         }
@@ -226,7 +226,7 @@ final class LogStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Without room a new segment could not be begun, and nothing was written; anything else leaves the log in doubt. */
+    /** A full disk only prevented a new segment, so nothing was written. Any other failure leaves the log in doubt. */
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
         logBroken |= !VolumeExhaustedException.isNoRoom(cause);

@@ -21,28 +21,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the end of the segment that was being written, before Ratis does, which refuses every damage and tells none
- * from another. Unreadable bytes are cut off in three cases only:
- *
+ * Checks the end of the open segment before Ratis does, because Ratis rejects all damage alike. Unreadable bytes are
+ * truncated in three cases only:
  * <ul>
- * <li>what they held is in the directory's files already;
- * <li>a power cut tore the last entry. It was never answered, since an entry is answered after its sync. A disk writes
- * whole sectors, so a torn entry lacks whole sectors, which are zero as the segment was made. (An entry with a sector of
- * zeros of its own looks torn whatever has damaged it; only a second member of the group could tell.)
- * <li>the operator gives them up, by a file named {@value #GIVE_UP}.
+ * <li>their entries are already in the directory's files;
+ * <li>a power cut tore the last entry, which was never acknowledged because it was not synced. Disks write whole
+ *     sectors, so a torn entry has sectors that are still zero from preallocation. (A damaged entry that contains a
+ *     zero sector of its own also looks torn; only another member could tell.)
+ * <li>the operator discards them by creating a file named {@value #GIVE_UP}.
  * </ul>
  */
 final class LogTail {
     static final String GIVE_UP = "give-up-damaged-entries";
     private static final Logger LOG = LoggerFactory.getLogger(LogTail.class);
-    /** The open segment's name, but for the index of its first entry. */
+    /** The open segment's name is this prefix followed by its first index. */
     private static final String OPEN = "log_inprogress_";
     private static final int HEADER_BYTES = "RaftLog1".length();
     private static final int CHECKSUM_BYTES = 4;
     private static final int SECTOR_BYTES = 512;
-    /** What Ratis puts around the operations of an entry, generously. */
+    /** An upper bound on the bytes that Ratis adds to an entry. */
     private static final int ENVELOPE_BYTES = 4096;
-    /** How an entry begins: the tags of its term and its index. */
+    /** The protobuf tag of the term, with which every entry starts. */
     private static final byte TERM_TAG = 0x08;
 
     private final Path segment;
@@ -62,10 +61,10 @@ final class LogTail {
     }
 
     /**
-     * Puts the end of the log in order.
+     * Repairs the end of the log.
      *
-     * @param durable up to where the directory's files hold everything
-     * @throws IOException if the end is damaged and may hold answered writes; it says what to do
+     * @param durable the position up to which the directory's files are durable
+     * @throws IOException if damaged entries may hold acknowledged writes; the message gives the remedy
      */
     static void mend(Path logFolder, int maxEntryBytes, LogPosition durable, Path consent) throws IOException {
         if (!Files.isDirectory(logFolder)) {
@@ -90,7 +89,7 @@ final class LogTail {
                         segment,
                         end);
             } else if (lastDamaged == lastIndex + 1 && isTorn(tail)) {
-                LOG.warn("{} ends with an entry that a power cut tore before it was answered; its {} bytes are dropped",
+                LOG.warn("{} ends with an unacknowledged entry that was torn by a power failure; its {} bytes are dropped",
                         segment, tail.remaining());
             } else {
                 giveUp(lastDamaged);
@@ -111,11 +110,11 @@ final class LogTail {
                         lastIndex = entry.getIndex();
                     });
         } catch (IOException _) {
-            // The damage begins where the last whole entry ends; a disk that cannot be read says so again at once.
+            // The damage starts after the last intact entry. A disk error will recur on the next read.
         }
     }
 
-    /** What follows the readable entries, up to the last byte that is not zero. */
+    /** Returns the bytes after the readable entries, up to the last nonzero byte. */
     private ByteBuffer unreadable() throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(0, Files.size(segment) - end));
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.READ)) {
@@ -130,7 +129,7 @@ final class LogTail {
         return bytes.position(0).limit(length);
     }
 
-    /** The index of the last entry with a right checksum behind the damage; -1 if there is none. */
+    /** Returns the index of the last entry with a valid checksum after the damage, or -1. */
     private static long lastWholeEntry(ByteBuffer tail) {
         // The last checksum's trailing zeros are not counted in the tail.
         ByteBuffer bytes = ByteBuffer.allocate(tail.remaining() + CHECKSUM_BYTES).put(tail.duplicate());
@@ -188,7 +187,7 @@ final class LogTail {
         return false;
     }
 
-    /** How long the entry at the begin of the tail says that it is; 0 if it does not say so credibly. */
+    /** Returns the declared length of the tail's first entry, or 0 if it is implausible. */
     private int announced(ByteBuffer tail) {
         int size = 0;
         for (int i = 0; i < Math.min(4, tail.remaining()); i++) {
@@ -205,14 +204,12 @@ final class LogTail {
         String what = "the Raft log is damaged: " + segment + " at byte " + end + ", entries " + (lastIndex + 1)
                 + " to " + lastDamaged;
         if (!Files.exists(consent)) {
-            throw new IOException(what + ". They may hold writes and deletes that were answered in the last seconds"
-                    + " before the stop. Put an undamaged copy of the file there, or give these entries up: make the"
-                    + " empty file " + consent + " and start again. Everything before them stays");
+            throw new IOException(what + ". They may hold writes and deletes that were acknowledged just before the node stopped. Restore an undamaged copy of the file, or discard these entries: create the empty file " + consent + " and start again. All earlier entries are kept");
         }
         Path aside = segment.resolveSibling("damaged-" + segment.getFileName());
         Files.copy(segment, aside, StandardCopyOption.REPLACE_EXISTING);
         Files.delete(consent);
-        LOG.error("{}. They are given up, as {} told; {} keeps them", what, consent, aside);
+        LOG.error("{}. They were discarded as requested by {}; the damaged segment is saved as {}", what, consent, aside);
     }
 
     private void cut() throws IOException {
@@ -222,13 +219,13 @@ final class LogTail {
         }
     }
 
-    /** Ratis takes no entry behind a gap, so empty ones stand for those that the files hold; they are never replayed. */
+    /** Ratis accepts no gaps, so empty entries replace those that the files already hold. They are never replayed. */
     private void fillUp() throws IOException {
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
             for (long index = lastIndex + 1; index <= durable.index(); index++) {
                 byte[] entry = LogEntryProto.newBuilder().setTerm(durable.term()).setIndex(index)
                         .setMetadataEntry(MetadataProto.newBuilder().setCommitIndex(index - 1)).build().toByteArray();
-                // Shorter than 128 bytes, so its length takes one.
+                // The entry is shorter than 128 bytes, so its length fits in one byte.
                 ByteBuffer bytes = ByteBuffer.allocate(1 + entry.length + CHECKSUM_BYTES).put((byte) entry.length)
                         .put(entry);
                 bytes.putInt(Digests.crc32c(bytes.slice(0, bytes.position()))).flip();

@@ -8,7 +8,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** Who keeps the log. */
+/** Whether the log belongs to a single node or to a group. */
 public sealed interface Membership {
     RaftPeerId id();
 
@@ -23,13 +23,13 @@ public sealed interface Membership {
     }
 
     /**
-     * A group of nodes, of which this is one.
+     * This node as a member of a group.
      *
-     * @param name of this node in the group
-     * @param host and {@code port} where its log listens, and where the others call it
-     * @param own proves this node to the others
-     * @param trusted knows the others
-     * @param revoked tells the connections of removed nodes
+     * @param name this node's name in the group
+     * @param host with {@code port}, the address on which its log listens
+     * @param own authenticates this node to the others
+     * @param trusted verifies the other nodes
+     * @param revoked matches the connections of removed nodes
      */
     record Member(String name, String host, int port, X509ExtendedKeyManager own, X509ExtendedTrustManager trusted,
             Predicate<SSLSession> revoked)

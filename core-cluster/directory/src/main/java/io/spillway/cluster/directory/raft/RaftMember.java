@@ -29,10 +29,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One run of Ratis over the folder. A failure ends it, and another takes up the log where the files stand. */
+/**
+ * One run of a Ratis server on the log's folder. After a failure, a new instance resumes from the files' durable
+ * position.
+ */
 final class RaftMember implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftMember.class);
-    /** Of gRPC, which does not use the log of the others; kept here, or Java forgets its level. */
+    /** gRPC uses java.util.logging, which forgets a logger's level unless it is strongly referenced. */
     private static final java.util.logging.Logger QUIET = java.util.logging.Logger
             .getLogger("org.apache.ratis.thirdparty.io.grpc");
     private static final Duration START_LIMIT = Duration.ofMinutes(10);
@@ -55,7 +58,7 @@ final class RaftMember implements AutoCloseable {
     }
 
     /**
-     * Starts it. Alone, it returns when everything in the log that is not durable in the files has been applied again.
+     * Starts the server. On a single node, returns once all entries after the durable position are replayed.
      *
      * @param fallenBehind run when the others no longer have the next entry that this member needs
      * @throws IOException if the log is damaged, or missing although the directory has been in use
@@ -108,7 +111,8 @@ final class RaftMember implements AutoCloseable {
         return switch (membership) {
             case Membership.Alone alone -> RaftGroup.valueOf(LogFolder.GROUP,
                     RaftPeer.newBuilder().setId(alone.id()).setAddress("in-process:0").build());
-            // Who the others are stands in the folder. An emptied member that were told here could vote, and lose what it had promised.
+            // The peers are read from the folder. If they were passed here, a wiped member could vote despite having
+            // lost its log.
             case Membership.Member _ -> RaftGroup.valueOf(LogFolder.GROUP);
         };
     }
@@ -124,16 +128,17 @@ final class RaftMember implements AutoCloseable {
         // The buffers are off heap and held for the life of the group; 8 KiB are for what Ratis wraps around an entry.
         properties.set("raft.server.log.appender.buffer.byte-limit", settings.maxEntryBytes() + (4 << 10) + "B");
         properties.set("raft.server.log.write.buffer.size", settings.maxEntryBytes() + (8 << 10) + "B");
-        // It would double entries and syncs; a new leader finds the commit index by an entry of its own.
+        // Commit metadata would double the entries and syncs; a new leader finds the commit index by appending an
+        // entry.
         properties.set("raft.server.log.log-metadata.enabled", "false");
         properties.set("raft.server.log.unsafe-flush.enabled", "false");
         properties.set("raft.server.log.async-flush.enabled", "false");
         // Each entry is synced before the next is written, so that a power cut can tear only the last; see LogTail.
         RaftServerConfigKeys.Log.setForceSyncNum(properties, 1);
         properties.set("raft.server.snapshot.auto.trigger.enabled", "false");
-        // A process that was frozen for a minute would close its log. What it missed, it gets when it goes on.
+        // By default, a process that was frozen for a minute closes its log. It can simply catch up instead.
         properties.set("raft.server.close.threshold", "36500d");
-        // Answers are kept by operation id in the files; Ratis' own memory of them only costs heap.
+        // The files store outcomes by operation ID, so Ratis' retry cache only costs heap.
         properties.set("raft.server.retrycache.expirytime", "5s");
         switch (membership) {
             case Membership.Alone _ -> {
@@ -146,7 +151,7 @@ final class RaftMember implements AutoCloseable {
                 properties.set("raft.grpc.server.host", member.host());
                 properties.set("raft.grpc.server.port", String.valueOf(member.port()));
                 properties.set("raft.grpc.message.size.max", settings.maxEntryBytes() + (2 << 20) + "B");
-                // A new leader in 1.5 s, and none without need on a machine that is busy.
+                // These timeouts elect a leader within 1.5 s, without spurious elections on a busy machine.
                 properties.set("raft.server.rpc.timeout.min", "600ms");
                 properties.set("raft.server.rpc.timeout.max", "1200ms");
                 // A leader that lost its majority may have the longest log. By default it would not run again for 10 s.
@@ -156,7 +161,7 @@ final class RaftMember implements AutoCloseable {
                 properties.set("raft.server.staging.timeout", "30s");
                 // There are no snapshot files to send: a member that is far behind copies the directory's files.
                 properties.set("raft.server.log.appender.install.snapshot.enabled", "false");
-                // Else a leader burns a core for a member that is away.
+                // Without backoff, a leader burns a core on a member that is offline.
                 properties.set("raft.server.log.appender.retry.policy", "1ms,10,500ms,100000000");
                 properties.set("raft.server.read.option", "LINEARIZABLE");
                 properties.set("raft.server.read.leader.lease.enabled", "true");
@@ -167,7 +172,7 @@ final class RaftMember implements AutoCloseable {
 
     private static Parameters parameters(Membership membership) {
         if (membership instanceof Membership.Member member) {
-            // It tells of each start that a part of Linux is there.
+            // Silence the notice about Linux features that gRPC logs at every start.
             QUIET.setLevel(Level.WARNING);
             return LogPort.outboundOnly(member);
         }
@@ -227,7 +232,7 @@ final class RaftMember implements AutoCloseable {
         return machine;
     }
 
-    /** Why it takes no more entries; null while it does. Ratis may close itself without an entry that failed. */
+    /** Returns why the server has stopped, or null while it runs. Ratis may close itself without a failed entry. */
     @Nullable
     Throwable stopped() {
         Throwable fault = machine.fault();
@@ -257,7 +262,7 @@ final class RaftMember implements AutoCloseable {
         return membership instanceof Membership.Member && division().getInfo().getLifeCycleState().isClosingOrClosed();
     }
 
-    /** Whether it writes entries now. */
+    /** Returns whether this member is the leader and ready to append. */
     boolean leads() {
         try {
             return machine.leads() && division().getInfo().isLeader();
@@ -278,7 +283,7 @@ final class RaftMember implements AutoCloseable {
         }
     }
 
-    /** All members of the group, this one among them. */
+    /** Returns all members of the group, including this one. */
     List<RaftPeer> peers() {
         try {
             return List.copyOf(division().getRaftConf().getAllPeers());
@@ -287,7 +292,7 @@ final class RaftMember implements AutoCloseable {
         }
     }
 
-    /** Up to where each member has the log, as far as it is known here. */
+    /** Returns each member's commit index, as far as this member knows it. */
     List<CommitInfoProto> commits() {
         try {
             return List.copyOf(division().getCommitInfos());

@@ -39,16 +39,14 @@ import org.slf4j.LoggerFactory;
 /**
  * The durable, ordered log of the directory's operations.
  *
- * <p>An operation that was answered is on disk and has been applied. Many callers share one entry and one sync. An
- * operation whose outcome is unknown may be proposed again: it carries an id by which the applier gives the first answer
- * once more.
+ * <p>An acknowledged operation is on disk and has been applied. Many callers share one entry and one sync. An operation
+ * whose outcome is unknown may be proposed again: the applier recognizes its ID and returns the first outcome.
  */
 public final class ReplicatedLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedLog.class);
-    /** Between attempts to open the log again after it has stopped. */
     private static final Duration REOPEN_PAUSE = Duration.ofSeconds(1);
     private static final Duration WATCH_EVERY = Duration.ofSeconds(1);
-    /** For the answer of a leader that may have gone. */
+    /** Bounds the wait for a leader that may have failed. */
     private static final Duration QUESTION = Duration.ofSeconds(1);
     /** In a group, an entry costs messages, a sync and a transaction on every node, so fuller ones are worth a wait. */
     private static final Duration LINGER = Duration.ofMillis(100);
@@ -91,11 +89,11 @@ public final class ReplicatedLog implements AutoCloseable {
     }
 
     /**
-     * Opens the log in this directory, or begins one if the directory is empty, and returns when everything in it that
-     * is not durable in the files has been applied again. As a member of a group it returns before this member has heard of the others: {@link #awaitCurrent} tells when it has
-     * all that was answered.
+     * Opens the log, or creates one in an empty folder, and replays the entries after the durable position. A group
+     * member returns before it has contacted the others; use {@link #awaitCurrent} to wait until it has caught up.
      *
-     * @param fallenBehind run when this member needs a copy of the directory's files, since the others have purged what it lacks
+     * @param fallenBehind run when this member must copy the directory's files, because the others have purged entries
+     *     that it lacks
      * @throws IOException if the log is damaged, or missing although the directory has been in use
      */
     public static ReplicatedLog open(Path directory, ReplicatedLogSettings settings, BatchApplier applier,
@@ -126,9 +124,9 @@ public final class ReplicatedLog implements AutoCloseable {
     }
 
     /**
-     * Begins the log behind files that were copied from the leader. Closed, or not there yet.
+     * Starts a new log after files that were copied from the leader. The log must be closed or absent.
      *
-     * @param copied up to where the files hold everything, at least
+     * @param copied a position that all the files have reached
      */
     public static void beginBehind(Path directory, LogPosition copied) throws IOException {
         Files.createDirectories(directory);
@@ -140,7 +138,10 @@ public final class ReplicatedLog implements AutoCloseable {
         return RaftMember.start(directory, settings, applier, membership, fallenBehind);
     }
 
-    /** Alone, the next proposal opens a log that has stopped. Here nobody may propose, and the others must not wait for this member. */
+    /**
+     * Reopens a member's stopped log. A single node does that at its next proposal, but a member may get none while the
+     * others wait for it.
+     */
     private void watch() {
         boolean wasInactive = false;
         while (true) {
@@ -193,9 +194,8 @@ public final class ReplicatedLog implements AutoCloseable {
     }
 
     /**
-     * Tells that everything up to this position is synced in the directory's files. Replay will start behind it, and
-     * behind the entries without operations that follow it, and the log is purged up to there; a position before the last
-     * one told has no effect.
+     * Records that the directory's files are synced up to this position. Replay will start after it and any directly
+     * following entries without operations, and the log is purged up to there. An earlier position has no effect.
      */
     public synchronized void durableUpTo(LogPosition position) throws IOException {
         RaftMember running = member;
@@ -252,7 +252,7 @@ public final class ReplicatedLog implements AutoCloseable {
         }
     }
 
-    /** Where the last start began to replay, or what {@link #durableUpTo} was told since. */
+    /** Returns the durable position, as loaded at startup or since advanced by {@link #durableUpTo}. */
     public LogPosition durable() {
         return member.machine().durable();
     }
@@ -297,8 +297,8 @@ public final class ReplicatedLog implements AutoCloseable {
     }
 
     /**
-     * The member that takes entries. If it has stopped and the cause has passed, the log is opened again: all that is in it
-     * and not in the files is applied, so nothing that was answered is lost, and nothing is done twice.
+     * Returns the running server, reopening the log if it has stopped and the cause has cleared. Replay loses no
+     * acknowledged operation and applies none twice.
      */
     private RaftMember running() throws ProposalOutcomeUnknown, InterruptedException {
         RaftMember last = member;
@@ -346,12 +346,12 @@ public final class ReplicatedLog implements AutoCloseable {
                 .build();
     }
 
-    /** Whether this node writes the entries now, and has applied all that others wrote before. */
+    /** Returns whether this node is the leader and has applied all entries of earlier leaders. */
     public boolean leads() {
         return membership instanceof Membership.Alone || member.leads();
     }
 
-    /** Of the leader. It rises with each one. */
+    /** Returns the current Raft term, or -1 if it is unavailable. */
     public long term() {
         try {
             return member.division().getInfo().getCurrentTerm();
@@ -360,20 +360,20 @@ public final class ReplicatedLog implements AutoCloseable {
         }
     }
 
-    /** Writes what waits, and takes no more proposals. What was written can still be made durable, and purged. */
+    /** Writes the queued operations and rejects new ones. Written entries can still be marked durable and purged. */
     public void end() {
         batcher.close();
     }
 
-    /** The member that leads, as far as this one knows. */
+    /** Returns the leader's name, if this member knows it. */
     public Optional<String> leader() {
         return member.leader().map(RaftPeerId::toString);
     }
 
     /**
-     * Waits until everything is applied here that was answered by any member before this call.
+     * Waits until this member has applied everything that any member acknowledged before this call.
      *
-     * @throws ProposalOutcomeUnknown if this member does not reach a majority of the group, or has not caught up in time
+     * @throws ProposalOutcomeUnknown if it cannot reach a quorum, or has not caught up in time
      */
     public void awaitCurrent(Duration patience) throws ProposalOutcomeUnknown {
         if (membership instanceof Membership.Alone) {
@@ -417,13 +417,13 @@ public final class ReplicatedLog implements AutoCloseable {
     }
 
     /**
-     * Of a member.
+     * A member of the group.
      *
-     * @param commit up to where it has the log, as far as it is known here; -1 if it is not
+     * @param commit its last known commit index, or -1 if unknown
      */
     public record Peer(String name, String address, long commit) {}
 
-    /** One member, without its commit index. */
+    /** Returns the named member, without its commit index. */
     public Optional<Peer> peer(String name) {
         try {
             return Optional.ofNullable(member.division().getRaftConf().getPeer(RaftPeerId.valueOf(name)))
@@ -433,7 +433,7 @@ public final class ReplicatedLog implements AutoCloseable {
         }
     }
 
-    /** All members, this one among them; none while the log is this node's alone. */
+    /** Returns all members including this one, or an empty list on a standalone node. */
     public List<Peer> peers() {
         if (membership instanceof Membership.Alone) {
             return List.of();
@@ -464,13 +464,13 @@ public final class ReplicatedLog implements AutoCloseable {
                             calls.incrementAndGet(), change))
                     .get(CHANGE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
             if (!reply.isSuccess()) {
-                throw new IOException("the members do not change now: " + reply.getException(), reply.getException());
+                throw new IOException("the membership change was rejected: " + reply.getException(), reply.getException());
             }
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("whether the members have changed is not known: " + e, e);
+            throw new IOException("the outcome of the membership change is unknown: " + e, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while the members changed", e);
+            throw new IOException("interrupted during a membership change", e);
         }
     }
 
@@ -489,7 +489,7 @@ public final class ReplicatedLog implements AutoCloseable {
                 .toList();
     }
 
-    /** Has another member lead that suits, if one can; called when this one had better not. */
+    /** Transfers leadership to the most up-to-date eligible member, if this member is the leader. */
     public void handOver(Predicate<Peer> suits) {
         RaftMember leading = member;
         if (membership instanceof Membership.Alone || !leading.leads()) {
@@ -509,7 +509,7 @@ public final class ReplicatedLog implements AutoCloseable {
         }
     }
 
-    /** Writes what waits, then stops. The files that the applier keeps are closed after this. */
+    /** Writes the queued operations, then stops. Close the applier's files afterwards. */
     @Override
     public void close() throws IOException {
         batcher.close();

@@ -5,22 +5,23 @@ import java.time.Duration;
 import io.spillway.cluster.api.schedule.Hardware;
 
 /**
- * Bounds of the log.
+ * The limits of the log.
  *
- * @param maxEntryBytes of one entry, and so of one operation; an entry beyond Ratis' own limit would make the leader
- *        step down
- * @param maxBatch operations in one entry
- * @param maxWaiting operations that wait for an entry; past it a proposal is refused
- * @param segmentBytes of one log file, after which the next is begun; the log is purged by whole files
- * @param keptForOthers bytes of the log that stay for members of the group that are away; after a longer absence, one copies all
- *        files
- * @param keptFor how long after a member last advanced the log stays for it beyond those bytes, if disk and heap allow
- * @param retryFor how long an entry without an answer is proposed again before its outcome is called unknown
- * @param cores by which entries overlap and buckets are applied in parallel
+ * @param maxEntryBytes the maximum size of an entry, and so of an operation; exceeding Ratis' own limit would make the
+ *     leader step down
+ * @param maxBatch the maximum operations per entry
+ * @param maxWaiting the maximum queued operations; further proposals are refused
+ * @param segmentBytes the size of a log file; the log is purged by whole files
+ * @param keptForOthers the log bytes retained for offline members; after a longer absence, a member copies all files
+ * @param keptFor how long after a member last advanced more log is retained for it, if disk and heap allow
+ * @param retryFor how long an unconfirmed entry is retried before its outcome is reported as unknown
+ * @param cores determines how many entries overlap and how many buckets are applied in parallel
  */
 public record ReplicatedLogSettings(int maxEntryBytes, int maxBatch, int maxWaiting, int segmentBytes,
         long keptForOthers, Duration keptFor, Duration retryFor, int cores) {
-    /** For machines with little memory: off-heap buffers of Ratis follow the entry's limit. */
+    /**
+     * These settings suit machines with little memory, since Ratis sizes its off-heap buffers by the entry size limit.
+     */
     public static final ReplicatedLogSettings SMALL = new ReplicatedLogSettings(256 << 10, 512, 2048, 1 << 20, 64 << 20,
             Duration.ofMinutes(10),
             Duration.ofSeconds(10), Hardware.here().cores());

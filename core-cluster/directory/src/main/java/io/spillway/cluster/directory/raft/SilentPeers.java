@@ -21,7 +21,7 @@ final class SilentPeers {
     private static final Logger LOG = LoggerFactory.getLogger(SilentPeers.class);
     /** Three heartbeats. */
     private static final long SILENT_MILLIS = 900;
-    /** In checks; longer than an election. */
+    /** The number of checks before the first reconnect, which lasts longer than an election. */
     private static final int FIRST_RESET = 4;
     /** Ratis takes six seconds to close a dead connection, and the new one needs time for its handshake. */
     private static final int RESET_EVERY = 15;

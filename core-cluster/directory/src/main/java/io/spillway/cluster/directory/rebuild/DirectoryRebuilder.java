@@ -51,15 +51,15 @@ import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 
 /**
- * Makes the directory's files in a folder beside the directory's own, syncs them all, and renames the folder. The log is
- * begun by the node's first start; every file says that it has applied none of it.
+ * Builds the directory's files in a sibling folder, syncs them, and renames the folder into place. The node's first
+ * start creates the log; every file is marked as having applied none of it.
  */
 public final class DirectoryRebuilder implements DirectoryRebuild {
     private final Settings settings;
     private final InstantSource clock;
     private final Path scratch;
     private final ContainerFiles files;
-    /** As many as there are containers. */
+    /** One entry per container. */
     private final Map<ContainerRef, Facts> facts = new LinkedHashMap<>();
     private final Map<ContainerRef, Backup> backups = new LinkedHashMap<>();
     private final Inheritance inheritance;
@@ -72,33 +72,33 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     /** What is done with access keys and credentials of targets, which are sealed by the node's master key. */
     public sealed interface Secrets {
         /**
-         * The master key is there.
+         * The master key is available.
          *
-         * @param opener that it is the right one is made sure of before the former node is shut out
+         * @param opener verifies the key before the former node is fenced
          */
         record Kept(Opener opener) implements Secrets {}
 
-        /** It is not, and nobody can open them. */
+        /** The master key is lost, so the secrets are dropped. */
         record Dropped() implements Secrets {}
 
         /** Opens sealed secrets. */
         @FunctionalInterface
         interface Opener {
             /**
-             * Opens all of them.
+             * Decrypts all the secrets.
              *
-             * @throws IOException if one of them was sealed with another master key
+             * @throws IOException if one was sealed with another master key
              */
             void open(List<NamespaceFile.SealedKey> keys, List<SealedTarget> targets) throws IOException;
         }
     }
 
     /**
-     * What is restored where.
+     * The settings of a restore.
      *
-     * @param folder of the directory, where nothing is yet
-     * @param volumes of the former node that are at hand
-     * @param graces of what is left behind by containers that had been removed
+     * @param folder the directory's folder, which must not exist yet
+     * @param volumes the former node's volumes that are available
+     * @param graces the grace periods for the garbage of deleted containers
      */
     public record Settings(Path folder, Set<VolumeId> volumes, Graces graces, Secrets secrets) {
         public Settings {
@@ -111,20 +111,20 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         this.settings = settings;
         this.clock = clock;
         this.scratch = RestoredMark.unfinished(settings.folder());
-        // Used for the places of the files, none of which it opens.
+        // Only computes the files' paths; it opens none.
         this.files = new ContainerFiles(scratch.resolve("containers"), 1, InstantSource.system());
         this.inheritance = new Inheritance(scratch.resolve("directory.db"), facts);
     }
 
     /**
-     * Begins, from nothing, also where a former rebuild was cut short.
+     * Starts a rebuild from scratch, discarding any interrupted one.
      *
      * @throws FileAlreadyExistsException if there is a directory already
      */
     public static DirectoryRebuilder begin(Settings settings, InstantSource clock) throws IOException {
         if (Files.exists(settings.folder())) {
             throw new FileAlreadyExistsException(settings.folder().toString(), null,
-                    "a node's directory is there already, and a restore would replace it; restore into an empty one");
+                    "a node's directory already exists, and a restore would replace it; restore into an empty one");
         }
         DirectoryRebuilder rebuilder = new DirectoryRebuilder(settings, clock);
         FileTrees.delete(rebuilder.scratch);
@@ -133,7 +133,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         return rebuilder;
     }
 
-    /** Has the rebuild look for chunk files that are no longer where a backup says. */
+    /** Makes the rebuild search for chunk files that have moved since the backup. */
     public void relinkWith(ChunkRelink.Locator chunks) {
         locator = Optional.of(chunks).filter(_ -> !settings.volumes().isEmpty());
     }

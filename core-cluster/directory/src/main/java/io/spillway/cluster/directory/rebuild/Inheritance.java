@@ -28,21 +28,21 @@ import io.spillway.cluster.directory.namespace.NamespaceRefit;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
- * Decides which buckets of a target's former owners a restore takes. A namespace remembers every name that it ever gave, so a
- * bucket that was deleted can be told from one that was never replicated.
+ * Decides which buckets of a target's former owners a restore includes. A namespace remembers every bucket name that it
+ * ever assigned, which distinguishes a deleted bucket from one that was never replicated.
  */
 final class Inheritance {
     private final Path own;
     private final Map<ContainerRef, Facts> files;
     private final Map<Path, Map<ContainerName, ContainerEntry>> rows = new HashMap<>();
-    /** The copies of the former owners' namespaces, the latest owner first. */
+    /** The backups of the former owners' namespaces, latest owner first. */
     private final Map<ClusterId, Path> namespaces = new LinkedHashMap<>();
     private final Map<ContainerName, Facts> named = new HashMap<>();
     private final Set<ContainerRef> offered = new HashSet<>();
     private final List<ContainerEntry> added = new ArrayList<>();
     private final List<Finding> findings = new ArrayList<>();
 
-    /** @param files those that the rebuild has taken, also from now on */
+    /** @param files a live view of the files that the rebuild has added */
     Inheritance(Path own, Map<ContainerRef, Facts> files) {
         this.own = own;
         this.files = files;
@@ -88,7 +88,7 @@ final class Inheritance {
             return false;
         }
         if (successor != null || row.filter(entry -> !entry.ref().equals(file.ref())).isPresent()) {
-            // A name that was given again was deleted in between.
+            // A name that was reused must have been deleted in between.
             if (given(own, file) <= incarnation.get()) {
                 findings.add(new Finding.NameTaken(file.account(), file.name(), owner));
             }
@@ -130,7 +130,7 @@ final class Inheritance {
         });
     }
 
-    /** How often the namespace has given the file's name to its account. */
+    /** Returns how many times the file's account has created a bucket of that name. */
     private static long given(Path namespace, Facts file) {
         try (NamespaceRefit open = NamespaceRefit.open(namespace)) {
             return open.lastIncarnation(file.account(), file.name());

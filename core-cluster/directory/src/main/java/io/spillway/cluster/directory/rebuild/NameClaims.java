@@ -23,9 +23,9 @@ import io.spillway.cluster.directory.container.ContainerRefit.Fate;
 import io.spillway.cluster.directory.namespace.NamespaceRefit;
 
 /**
- * Makes the namespace's rows and the containers' files agree. Each was copied at its own time, so a file may be of a
- * container that the rows do not know yet, or do not know any more; incarnations, which only grow, tell one from the
- * other. A name has one holder: a file that came after the rows has it, and who had it before had been emptied for that.
+ * Reconciles the namespace's rows with the containers' files. Each was backed up at a different time, so a file may be
+ * newer or older than the rows; incarnation numbers, which only grow, tell which. A file that is newer than the rows
+ * wins its name, because the previous bucket of that name must have been deleted.
  */
 final class NameClaims {
     private final NamespaceRefit namespace;
@@ -44,10 +44,10 @@ final class NameClaims {
     private record Claim(Facts facts, long incarnation) {}
 
     /**
-     * What was decided; the rows say it already.
+     * The result, which is already written to the rows.
      *
-     * @param fates of the files that are brought; the others are left out
-     * @param missing containers that are listed and have no file
+     * @param fates what happens to each restored file; other files are omitted
+     * @param missing containers that are listed but have no file
      */
     record Decision(Map<ContainerRef, Fate> fates, Set<ContainerRef> missing, List<Finding> findings) {}
 

@@ -17,10 +17,10 @@ import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.name.VolumeId;
 
 /**
- * The file {@code restored} in a directory that was made from backups, or recovered from one survivor.
+ * The file {@code restored} in a directory that was rebuilt from backups, or recovered from one survivor.
  *
- * @param at when
- * @param lost volumes that the former node had, and that were not there any more
+ * @param at the time of the restore
+ * @param lost the former node's volumes that were missing
  */
 public record RestoredMark(Instant at, Set<VolumeId> lost) {
     private static final String NAME = "restored";
@@ -31,13 +31,13 @@ public record RestoredMark(Instant at, Set<VolumeId> lost) {
     }
 
     /**
-     * The mark of a directory, if it has one.
+     * Reads a directory's mark, if it has one.
      *
-     * @throws IOException if it cannot be read, or the directory is one of which a restore was cut short
+     * @throws IOException if it cannot be read, or a restore into the directory was interrupted
      */
     public static Optional<RestoredMark> of(Path directory) throws IOException {
         if (Files.exists(unfinished(directory))) {
-            throw new IOException("a restore into " + directory + " was cut short; run it again, or remove "
+            throw new IOException("a restore into " + directory + " was interrupted; run it again, or remove "
                     + unfinished(directory) + " if nothing is to be restored");
         }
         Path file = directory.resolve(NAME);
@@ -72,7 +72,7 @@ public record RestoredMark(Instant at, Set<VolumeId> lost) {
                 + lost.stream().map(VolumeId::toString).sorted().collect(Collectors.joining(",")) + "\n";
     }
 
-    /** Where a directory is made until it is whole. */
+    /** Returns the folder in which a directory is built until it is complete. */
     static Path unfinished(Path directory) {
         return directory.resolveSibling(directory.getFileName() + ".restoring");
     }

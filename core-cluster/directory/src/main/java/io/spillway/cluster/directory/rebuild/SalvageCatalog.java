@@ -17,7 +17,7 @@ import io.spillway.cluster.directory.sqlite.FileFormat;
 
 /** What a salvage has found, sorted on disk, since a bucket may have more objects than fit the heap. Thread-safe. */
 public final class SalvageCatalog implements AutoCloseable {
-    /** "SpSv". */
+    /** The application ID spells "SpSv" in ASCII. */
     private static final FileFormat FORMAT = new FileFormat("salvage catalog", 0x53705376, 1, List.of(
             "CREATE TABLE item (id TEXT PRIMARY KEY, key BLOB, stamp INTEGER) WITHOUT ROWID",
             "CREATE INDEX item_key ON item (key, stamp, id)", "CREATE TABLE found (kind TEXT, id TEXT, value BLOB)",
@@ -32,7 +32,7 @@ public final class SalvageCatalog implements AutoCloseable {
     public SalvageCatalog(Path path) {
         Database.create(path, FORMAT, _ -> {});
         file = Database.open(path, FORMAT);
-        // Each run makes its own catalog.
+        // The catalog needs no durability, because each run builds its own.
         file.execute("PRAGMA journal_mode=OFF; PRAGMA synchronous=OFF; PRAGMA cache_size=-16384; BEGIN");
     }
 

@@ -19,7 +19,7 @@ import io.spillway.cluster.directory.container.ContainerRefit.Refitted;
 import io.spillway.cluster.directory.container.ContainerSurvey;
 import io.spillway.cluster.directory.container.VolumesAtHand;
 
-/** Adds up what a rebuild has to tell, file by file. */
+/** Accumulates the report of a rebuild, file by file. */
 final class Tally {
     private final VolumesAtHand atHand;
     private final LostObjects told;

@@ -1,6 +1,6 @@
 /**
- * Making a lost node's directory anew from copies of its files: what rows and files have to agree about is decided here,
- * how a file is changed for it stands beside each file's schema. The result is put in its place whole, or not at all.
+ * Rebuilds a lost node's directory from backups of its files. This package reconciles rows and files; the code that
+ * rewrites a file lives beside its schema. The result is published atomically.
  */
 @NullMarked
 package io.spillway.cluster.directory.rebuild;

@@ -1,6 +1,6 @@
 package io.spillway.cluster.directory.sqlite;
 
-/** One file is missing, foreign or corrupt. Only what stands in it is affected. */
+/** A file is missing, of the wrong kind, or corrupt. Other files are unaffected. */
 public sealed class DamagedFileException extends RuntimeException permits DamagedRowException {
     public DamagedFileException(String message) {
         super(message);

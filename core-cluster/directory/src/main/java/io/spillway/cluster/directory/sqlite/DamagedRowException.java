@@ -1,6 +1,6 @@
 package io.spillway.cluster.directory.sqlite;
 
-/** A row is not as it was written. The other rows of its file can still be used. */
+/** A row is missing or fails its checksum. The file's other rows remain usable. */
 public final class DamagedRowException extends DamagedFileException {
     public DamagedRowException(String message) {
         super(message);

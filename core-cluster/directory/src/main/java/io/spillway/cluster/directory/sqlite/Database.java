@@ -36,19 +36,19 @@ import org.sqlite.core.DB;
  * whose result sets ask SQLite for the name of every column at each query.
  */
 public final class Database implements AutoCloseable {
-    /** Pages beyond this stay with the operating system, so that hundreds of open files fit a small heap. */
+    /** The page cache is small so that hundreds of files can be open. The operating system caches the rest. */
     static final int CACHE_KIB = 256;
     /** A writer of the same file holds its lock for one transaction; readers of WAL do not wait at all. */
     private static final int BUSY_MILLIS = 10_000;
     /** The flusher checkpoints long before 32 MiB. No checkpoint passes an open reader: see {@link LoggedFile#step}. */
     static final int AUTOCHECKPOINT_PAGES = 8192;
 
-    /** Instructions of SQLite's virtual machine: some milliseconds. */
+    /** This many SQLite VM instructions take a few milliseconds. */
     private static final int STEPS_BETWEEN_CHECKS = 20_000;
 
     /**
-     * What a write-ahead log that has begun anew keeps of its length: about what a busy file writes between two flushes,
-     * since it costs more to make the log long again than to write over it. It goes when the file is closed.
+     * The size to which a restarted WAL is truncated. It is about what a busy file writes between flushes, since
+     * overwriting is cheaper than growing. The WAL is deleted when the file closes.
      */
     static final int WAL_KEPT_BYTES = 16 << 20;
 
@@ -69,9 +69,8 @@ public final class Database implements AutoCloseable {
     }
 
     /**
-     * Makes a file, whole or not at all: under a temporary name, synced, renamed, its folder synced. An unfinished one
-     * from before a crash is replaced, and what was left beside a former file of this name goes: SQLite would take it for
-     * this one's.
+     * Creates a file atomically: it is written under a temporary name, synced and renamed. Leftovers of a crash or of
+     * an earlier file are deleted first, or SQLite would apply their WAL to this file.
      */
     public static void create(Path file, FileFormat format, Fill fill) {
         Path unfinished = file.resolveSibling(file.getFileName() + ".new");
@@ -141,16 +140,16 @@ public final class Database implements AutoCloseable {
         config.setSynchronous(SQLiteConfig.SynchronousMode.NORMAL);
         config.setCacheSize(-CACHE_KIB);
         config.setBusyTimeout(BUSY_MILLIS);
-        // Nobody asks for them, and the driver would ask SQLite after every INSERT.
+        // Generated keys are unused, and the driver would query them after every INSERT.
         config.setGetGeneratedKeys(false);
         config.setPragma(SQLiteConfig.Pragma.WAL_AUTOCHECKPOINT, Integer.toString(AUTOCHECKPOINT_PAGES));
         try {
             Connection connection = config.createConnection("jdbc:sqlite:" + file);
-            // Or the driver begins a transaction after every statement, to see whether one is open.
+            // With auto-commit, the driver begins a transaction after every statement to test whether one is open.
             connection.unwrap(SQLiteConnection.class).getConnectionConfig().setAutoCommit(false);
             Database database = new Database(file, connection);
             if (create) {
-                // Possible before the first page alone, which the change to WAL writes.
+                // This must be set before the first page is written, which switching to WAL does.
                 database.execute("PRAGMA auto_vacuum=INCREMENTAL");
                 database.execute("PRAGMA journal_mode=WAL");
             }
@@ -164,7 +163,9 @@ public final class Database implements AutoCloseable {
         }
     }
 
-    /** Reads the whole file through, its indexes too. For copies that come from elsewhere; it takes its time. */
+    /**
+     * Runs SQLite's integrity check on all tables and indexes. It is slow, and meant for files received from elsewhere.
+     */
     public void requireIntegrity() {
         String verdict = one("PRAGMA integrity_check(1)", row -> row.text(1)).orElse("no answer");
         if (!verdict.equals("ok")) {
@@ -177,7 +178,10 @@ public final class Database implements AutoCloseable {
         return one("SELECT user_version FROM pragma_user_version", row -> row.integer(1)).orElse(0);
     }
 
-    /** Cheap enough to ask for each row. Not for the transaction that creates the table, which may be rolled back. */
+    /**
+     * Returns whether a table exists, and caches a positive result. Do not call it in the transaction that creates the
+     * table, which may roll back.
+     */
     public boolean hasTable(String name) {
         return knownTables.contains(name)
                 || one("SELECT 1 FROM sqlite_schema WHERE type='table' AND name=?", _ -> knownTables.add(name), name)
@@ -214,7 +218,7 @@ public final class Database implements AutoCloseable {
         return file;
     }
 
-    /** Runs a statement that is not worth keeping prepared, to its end, whatever rows it gives on the way. */
+    /** Runs a statement to completion without caching it, and discards any rows. */
     public void execute(String sql) {
         beforeStatement();
         try (Statement statement = connection.createStatement()) {
@@ -225,7 +229,7 @@ public final class Database implements AutoCloseable {
         }
     }
 
-    /** Runs an INSERT, UPDATE, DELETE or transaction statement and answers how many rows it changed. */
+    /** Runs an INSERT, UPDATE, DELETE or transaction statement, and returns the number of changed rows. */
     public int update(String sql, @Nullable Object... values) {
         beforeStatement();
         return executeUpdate(sql, values);
@@ -295,7 +299,9 @@ public final class Database implements AutoCloseable {
         }
     }
 
-    /** The driver has closed the statement of a serious error, so it is prepared again when it is next wanted. */
+    /**
+     * Translates an error and evicts its statement from the cache, because the driver closes it after a serious error.
+     */
     private RuntimeException failed(String sql, SQLException error) {
         try (PreparedStatement _ = prepared.remove(sql)) {
             return SqliteErrors.sorted(file, error);
@@ -305,7 +311,7 @@ public final class Database implements AutoCloseable {
         }
     }
 
-    /** Runs statements as one transaction: if one of them fails, none has been. */
+    /** Runs statements in one transaction, which is rolled back if any fails. */
     public <T> T transaction(Supplier<T> statements) {
         update("BEGIN IMMEDIATE");
         try {
@@ -347,9 +353,9 @@ public final class Database implements AutoCloseable {
     }
 
     /**
-     * Reads every row of the tables that end with a checksum, and makes sure that it is as it was written.
+     * Verifies every row of all tables whose last column is a checksum.
      *
-     * @param others tables whose checksums leave a column out
+     * @param others tables to skip, because their checksums omit a column
      */
     public void requireRows(Set<String> others) {
         for (String table : all("""
@@ -384,7 +390,7 @@ public final class Database implements AutoCloseable {
         }
     }
 
-    /** The checksum of one value that has a row of its own; for the row that refers to it. */
+    /** Returns the checksum of a separately stored value, for the row that references it. */
     public int checksumOf(byte[] value) {
         checksum.add(value);
         return checksum.take();
@@ -434,7 +440,7 @@ public final class Database implements AutoCloseable {
         }, values);
     }
 
-    /** Runs a query that is put together for what is asked; kept prepared, there would be one for every question. */
+    /** Runs a dynamically built query without caching its statement, since the cache would grow without bound. */
     public <T> List<T> allOnce(String sql, Row.Reader<T> reader, List<Object> values) {
         List<T> rows = new ArrayList<>();
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
@@ -453,7 +459,7 @@ public final class Database implements AutoCloseable {
         }
     }
 
-    /** Has the rows read one by one, until there are no more or the reader answers that it has enough. */
+    /** Passes rows to the reader until there are no more or it returns false. */
     private void query(CoreStatement statement, Row.Reader<Boolean> reader, @Nullable Object... values)
             throws SQLException {
         beforeStatement();
@@ -515,7 +521,7 @@ public final class Database implements AutoCloseable {
         sync(Objects.requireNonNull(file.toAbsolutePath().getParent(), "a file has a folder"));
     }
 
-    /** The write-ahead log that stands beside a file while it is open. */
+    /** Returns the path of a file's write-ahead log. */
     public static Path walOf(Path file) {
         return file.resolveSibling(file.getFileName() + "-wal");
     }

@@ -5,13 +5,13 @@ import java.util.List;
 import io.spillway.cluster.api.format.FormatLevel;
 
 /**
- * What a file must say of itself before it is believed. Every file is made with the base schema and then migrated, so an old and a
- * new one have the same shape.
+ * The identity and schema of one kind of SQLite file. Every file is created with the base schema and then migrated, so
+ * old and new files have the same schema.
  *
- * @param applicationId SQLite's application_id: which kind of file
+ * @param applicationId SQLite's application_id, which identifies the kind
  * @param base SQLite's user_version at the base level; each migration adds one
- * @param schema statements that make an empty file of the base level
- * @param migrations in the order of their levels
+ * @param schema the statements that create an empty file at the base level
+ * @param migrations in level order
  */
 public record FileFormat(String kind, int applicationId, int base, List<String> schema, List<Migration> migrations) {
     public FileFormat {
@@ -19,7 +19,7 @@ public record FileFormat(String kind, int applicationId, int base, List<String> 
         migrations = List.copyOf(migrations);
     }
 
-    /** What a level adds to a file. The statements take no time to speak of: rows are filled in by commands, a page each. */
+    /** The schema changes of one format level. They must be fast; later commands backfill rows a page at a time. */
     public record Migration(FormatLevel level, List<String> statements) {
         public Migration {
             statements = List.copyOf(statements);
@@ -31,13 +31,13 @@ public record FileFormat(String kind, int applicationId, int base, List<String> 
         return base + migrations.size();
     }
 
-    /** The level whose shape the file has. */
+    /** Returns the format level of the file's schema. */
     public FormatLevel levelOf(Database file) {
         int done = file.version() - base;
         return done == 0 ? FormatLevel.BASE : migrations.get(done - 1).level();
     }
 
-    /** Gives the file the shape of a level, unless it has it. Part of the caller's transaction, so a crash leaves one shape or the other. */
+    /** Migrates the file up to a level. It runs in the caller's transaction, so it is atomic. */
     public void migrate(Database file, FormatLevel level) {
         for (int next = file.version() - base; next < migrations.size()
                 && level.isAtLeast(migrations.get(next).level()); next++) {

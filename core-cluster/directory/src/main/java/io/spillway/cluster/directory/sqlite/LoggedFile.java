@@ -18,18 +18,17 @@ import io.spillway.cluster.api.schedule.Hardware;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open file that a log stands above: one connection that writes, a few that read, and the knowledge of which log
- * entries its write-ahead log holds that are not on the disk yet. Without a sync those would be lost in a power cut; the
- * log keeps them until {@link #flush} has been.
+ * An open SQLite file whose durability comes from the Raft log. It has one writer connection and a few readers, and
+ * tracks the log entries that its WAL has not yet synced. The Raft log retains those until {@link #flush} completes.
  */
 public final class LoggedFile implements AutoCloseable {
-    /** Each costs memory and three descriptors, and is opened only when all others are busy. */
+    /** Each reader costs memory and three file descriptors, and is opened only when all others are busy. */
     private static final int READERS = Hardware.here().scale(2, 16, 128);
-    /** From here on a flush also moves the write-ahead log into the file, so that it begins anew. */
+    /** Once the WAL has this many pages, a flush also checkpoints it. */
     private static final long CHECKPOINT_PAGES = 1024;
-    /** Free pages that a file may keep: 4 MiB that its next rows find without making it longer. */
+    /** A file may keep 4 MiB of free pages for new rows. */
     private static final long KEPT_FREE_PAGES = 1024;
-    /** Of 4 KiB; as many as are moved in about ten milliseconds, for which writers wait. */
+    /** Vacuuming this many 4 KiB pages blocks writers for about ten milliseconds. */
     private static final int PAGES_GIVEN_BACK = 256;
     private static final int SHRINKING_STEPS = 16;
     private static final long NOTHING = Long.MAX_VALUE;
@@ -48,7 +47,7 @@ public final class LoggedFile implements AutoCloseable {
     /** The first entry committed since the last flush began, and the first of those that a running flush covers. */
     private long firstUnflushed = NOTHING;
     private long flushing = NOTHING;
-    /** The write-ahead log is made anew at the first commit after opening, and its name must be synced once. */
+    /** The first commit after opening creates the WAL, whose directory entry must be synced once. */
     private boolean folderSynced;
     private volatile boolean shrinking;
 
@@ -66,7 +65,7 @@ public final class LoggedFile implements AutoCloseable {
 
     public static LoggedFile open(Path path, FileFormat format) {
         Database writer = Database.open(path, format);
-        // Or SQLite writes what a large command changes into a temporary file first, to be able to undo the command.
+        // Otherwise SQLite spills the undo journal of a large command to a temporary file.
         writer.execute("PRAGMA temp_store=MEMORY");
         return new LoggedFile(path, format, writer);
     }
@@ -85,7 +84,10 @@ public final class LoggedFile implements AutoCloseable {
         }
     }
 
-    /** As {@link #write(Function)}. In a large, busy file, other threads meanwhile run queries for the pages that the work will need. */
+    /**
+     * Writes like {@link #write(Function)}. In a large, busy file, other threads meanwhile prefetch the pages that the
+     * work will need.
+     */
     public <T> T write(Supplier<List<Consumer<Database>>> prefetch, Function<Database, T> work) {
         return write(database -> tuning.isRaised()
                 ? prefetcher.during(prefetch.get(), () -> work.apply(database))
@@ -132,7 +134,7 @@ public final class LoggedFile implements AutoCloseable {
         }
     }
 
-    /** Tells that the entry at this index has been committed here. Called inside {@link #write}. */
+    /** Records that the log entry at this index has been committed to the file. Call it inside {@link #write}. */
     public void committed(long index) {
         positions.lock();
         try {
@@ -142,7 +144,7 @@ public final class LoggedFile implements AutoCloseable {
         }
     }
 
-    /** The first entry that a power cut could take from this file; empty if all are on the disk. */
+    /** Returns the first log entry that is not yet synced, or empty if all are. */
     public OptionalLong firstUnflushed() {
         positions.lock();
         try {
@@ -189,8 +191,8 @@ public final class LoggedFile implements AutoCloseable {
     }
 
     /**
-     * Lets the file become shorter, in some short steps between which writers go on, where what was removed leaves much of
-     * it unused. What is left to do is done by the next calls. Without room on the disk to do it in, nothing is done.
+     * Vacuums a file with many free pages, in short steps between which writers continue. Later calls finish the work.
+     * It does nothing if the disk is full.
      */
     public void shrink() {
         for (int step = 0; step < SHRINKING_STEPS; step++) {
@@ -206,7 +208,10 @@ public final class LoggedFile implements AutoCloseable {
         }
     }
 
-    /** Returns whether it gave any back. Once begun, it goes on to the last one; a file without auto_vacuum gives none. */
+    /**
+     * Vacuums some free pages, and returns whether any were released. Once begun, it continues until none is left. It
+     * needs auto_vacuum.
+     */
     private static boolean giveBackPages(Database database, boolean begun) {
         long free = freePages(database);
         long all = database.one("PRAGMA page_count", row -> row.number(1)).orElse(0L);
@@ -225,7 +230,7 @@ public final class LoggedFile implements AutoCloseable {
         return database.one("PRAGMA freelist_count", row -> row.number(1)).orElse(0L);
     }
 
-    /** Whether the flusher has something to do: entries that are not on the disk yet, or pages or a large cache to give back. */
+    /** Returns whether the file has unsynced entries, pages to vacuum, or an enlarged cache to release. */
     public boolean wantsFlush() {
         return shrinking || tuning.isRaised() || firstUnflushed().isPresent();
     }
@@ -251,7 +256,10 @@ public final class LoggedFile implements AutoCloseable {
         }
     }
 
-    /** Most of it beside the writer, the rest while the writer waits, so that the next commit starts at the front. */
+    /**
+     * Checkpoints most of the WAL concurrently and the rest under the write lock, so that the next commit restarts the
+     * WAL.
+     */
     private void checkpoint() {
         try (Database beside = Database.open(path, format)) {
             long left = checkpoint(beside, "PASSIVE");
@@ -259,7 +267,7 @@ public final class LoggedFile implements AutoCloseable {
                 long _ = write(database -> checkpoint(database, "PASSIVE"));
             }
         } catch (VolumeExhaustedException _) {
-            // The log stays, which is as good as the file, and is moved when there is room.
+            // The data is safe in the WAL, which is checkpointed once there is free space.
         }
     }
 
@@ -318,7 +326,7 @@ public final class LoggedFile implements AutoCloseable {
         OnlineCopy.write(this, copy, OnlineCopy.Content.ALL, Long.MAX_VALUE, proceed);
     }
 
-    /** Counts a user, so that the file is not closed under it. */
+    /** Pins the file, so that it is not closed while in use. */
     public void use() {
         users.incrementAndGet();
     }

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * the copy is consistent as soon as the last table is done.
  */
 public final class OnlineCopy {
-    /** At most 16 MiB, of inline objects. */
+    /** A page of this many inline objects takes at most 16 MiB. */
     private static final int PAGE = 1000;
     /** The WAL and the list of changed rows grow for one step, some tens of milliseconds. */
     private static final int PAGES_IN_A_STEP = 16;
@@ -36,12 +36,12 @@ public final class OnlineCopy {
     /** The last key that was copied of the first remaining table. */
     private Optional<Object[]> cursor = Optional.empty();
 
-    /** What a copy holds. */
+    /** Selects the content that a database snapshot includes. */
     public interface Content {
         Content ALL = new Content() {
         };
 
-        /** Empty if the table stays empty in the copy. */
+        /** Returns the rows to copy from a table, or empty to copy none. */
         default Optional<Table> rowsOf(Table table) {
             return Optional.of(table);
         }

@@ -22,7 +22,7 @@ final class Prefetcher implements AutoCloseable {
             .newCachedThreadPool(Thread.ofPlatform().name("directory-prefetch").daemon().factory());
 
     private final Supplier<Database> connect;
-    /** Apart from the file's readers, so that no client's read waits for a prefetch. */
+    /** These connections are separate from the file's readers, so that no client waits for a prefetch. */
     private final Queue<Database> idle = new ConcurrentLinkedQueue<>();
 
     Prefetcher(Supplier<Database> connect) {

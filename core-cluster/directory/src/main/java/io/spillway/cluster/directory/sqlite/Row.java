@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.core.Codes;
 import org.sqlite.core.DB;
 
-/** The row that a query stands on, until it goes on to the next. Columns count from 1. */
+/** The current row of a query, valid until the query advances. Columns count from 1. */
 public final class Row {
     private final Path file;
     private final DB driver;
@@ -23,7 +23,10 @@ public final class Row {
         this.checksum = checksum;
     }
 
-    /** What is read from here on, in the order in which it was written, is what {@link #require} checks. */
+    /**
+     * Starts the checksum that {@link #require} verifies. Columns must then be read in the order in which they were
+     * written.
+     */
     public void begin() {
         checksum.take();
         checked = true;
@@ -34,12 +37,12 @@ public final class Row {
         requireSum(table, driver.column_int(statement, checksumColumn - 1));
     }
 
-    /** The same where the checksum stands elsewhere; it is one of {@link Database#checksumOf}. */
+    /** Verifies the values read against a checksum from {@link Database#checksumOf} that is stored elsewhere. */
     public void requireSum(String table, int expected) {
         checked = false;
         if (checksum.take() != expected) {
             throw new DamagedRowException(file + " is damaged: a row of table " + table
-                    + " is not as it was written; the disk, or what wrote to it, has changed it");
+                    + " has a checksum mismatch; the disk or another program has changed it");
         }
     }
 
@@ -74,7 +77,7 @@ public final class Row {
     }
 
     public @Nullable String textOrNull(int column) throws SQLException {
-        // SQLite keeps a text as the bytes of its UTF-8, which the driver copies sooner than it decodes them.
+        // SQLite stores text as UTF-8, and the driver copies bytes faster than it decodes text.
         byte[] value = bytesOrNull(column);
         return value == null ? null : new String(value, StandardCharsets.UTF_8);
     }
@@ -92,7 +95,7 @@ public final class Row {
         return absent ? null : value;
     }
 
-    /** All columns, which are those of a primary key, as parameters for another statement. */
+    /** Returns all columns of a primary key row, as parameters for another statement. */
     Object[] key() throws SQLException {
         Object[] values = new Object[driver.column_count(statement)];
         for (int i = 0; i < values.length; i++) {

@@ -7,12 +7,12 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checksum of a row: CRC32C over its values in the order in which they are added, each text and each run of bytes
- * behind its length. SQLite has none of its own: a flipped bit in a key makes it another key.
+ * Computes the CRC32C of a row's values in order, with strings and blobs prefixed by their length. SQLite has no
+ * checksums, so a flipped bit would silently change a key.
  */
 final class RowChecksum {
     private static final int ABSENT = -1;
-    /** Most rows fit, so that they are summed in one call. */
+    /** Most rows fit in this buffer, and are checksummed in one call. */
     private static final int GATHERED = 256;
 
     private final CRC32C crc = new CRC32C();

@@ -6,12 +6,12 @@ import java.util.regex.Pattern;
 
 import org.sqlite.SQLiteException;
 
-/** Sorts SQLite's errors, once, into what is to be done about them. */
+/** Translates SQLite errors into exceptions that say whether the file, the volume or the statement is at fault. */
 final class SqliteErrors {
-    /** SQLITE_IOERR_SHMSIZE: no room for the index of a write-ahead log. */
+    /** SQLITE_IOERR_SHMSIZE means that there is no space for the WAL index. */
     private static final int NO_ROOM_FOR_INDEX = 4874;
 
-    /** Every statement was tried on a sound file, so that a name it does not find was there once. */
+    /** Every statement is tested against an intact file, so a missing table or column means damage. */
     private static final Pattern MISSING_NAME = Pattern.compile("no such (column|table)|has no column named");
 
     private SqliteErrors() {}
@@ -32,7 +32,7 @@ final class SqliteErrors {
             // Anything else is a statement that this program got wrong.
             default -> MISSING_NAME.matcher(String.valueOf(error.getMessage())).find()
                     ? new DamagedFileException(
-                            file + " is damaged where its tables are described: " + error.getMessage(), error)
+                            file + " is damaged (its schema is corrupt): " + error.getMessage(), error)
                     : new IllegalStateException(file + ": " + error.getMessage(), error);
         };
     }

@@ -13,7 +13,7 @@ public final class VolumeExhaustedException extends VolumeFailedException {
         super(message, cause);
     }
 
-    /** Whether Linux's ENOSPC or EDQUOT is behind this; Java tells them by their text alone. */
+    /** Returns whether the cause is ENOSPC or EDQUOT, which Java reports only by message. */
     public static boolean isNoRoom(@Nullable Throwable error) {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             String text = String.valueOf(cause.getMessage());

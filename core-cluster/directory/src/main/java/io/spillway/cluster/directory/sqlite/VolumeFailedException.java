@@ -11,9 +11,9 @@ public sealed class VolumeFailedException extends RuntimeException permits Volum
         super(message, cause);
     }
 
-    /** What it means that a file could not be made: a disk without room has changed nothing. */
+    /** Wraps a failure to create a file. A full disk gives the retryable {@link VolumeExhaustedException}. */
     public static VolumeFailedException making(Object file, IOException cause) {
-        String message = "cannot make " + file + ": " + cause.getMessage();
+        String message = "cannot create " + file + ": " + cause.getMessage();
         return VolumeExhaustedException.isNoRoom(cause)
                 ? new VolumeExhaustedException(message, cause)
                 : new VolumeFailedException(message, cause);

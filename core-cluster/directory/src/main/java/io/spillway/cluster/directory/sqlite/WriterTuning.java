@@ -9,14 +9,14 @@ import io.spillway.cluster.api.schedule.Hardware;
  * checkpoints beside them before SQLite does so within a commit.
  */
 final class WriterTuning {
-    /** 256 MiB. */
+    /** A file counts as large from 256 MiB. */
     private static final long LARGE_PAGES = 65_536;
     private static final int CACHE_KIB = 16 << 10;
     /** 128 MiB: what random writes produce between two flushes. */
     private static final int WAL_PAGES = 32_768;
-    /** Bounds the memory of the whole process. */
+    /** Limits the number of tuned files, which bounds the process's memory. */
     private static final Semaphore SLOTS = new Semaphore(Hardware.here().scale(4, 32, 256));
-    /** Flushes that a file keeps its slot without being busy. */
+    /** An idle file keeps its slot for this many flushes. */
     private static final int GRACE = 15;
 
     private volatile int flushesLeft;

@@ -1,7 +1,6 @@
 /**
- * One SQLite file as the directory uses it: opened without being created, told from foreign files by its application
- * id and format, statements prepared once, errors sorted into those of the volume and those of the file. No table of
- * the directory is known here.
+ * Access to one SQLite file: format checks on opening, cached statements, row checksums, and the classification of
+ * errors as file or volume failures. This package knows none of the directory's tables.
  */
 @NullMarked
 package io.spillway.cluster.directory.sqlite;

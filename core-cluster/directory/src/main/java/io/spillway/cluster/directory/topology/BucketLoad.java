@@ -11,7 +11,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 
 /** What a bucket adds to its group's load. */
 public record BucketLoad(ContainerRef bucket, int group, long objects) {
-    /** An empty bucket's file is as large as the rows of about so many objects. */
+    /** The weight of an empty bucket, whose file is as large as the rows of about this many objects. */
     public static final long EMPTY = 500;
 
     public long weight() {

@@ -18,7 +18,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 public record GroupMap(List<Node> nodes, List<Group> groups) {
     public static final int ROOT = 0;
     public static final GroupMap EMPTY = new GroupMap(List.of(), List.of());
-    /** Of all settings about groups. A restore drops them. */
+    /** The prefix of all settings about groups. A restore drops them. */
     public static final String PREFIX = "groups/";
     public static final String SETTING = PREFIX + "map";
     /** A change carries the old and the new map, which must fit the smallest log entry. */

@@ -38,7 +38,7 @@ public final class GroupPlanner {
     private GroupMap map;
 
     /**
-     * What operators have said of nodes, by id.
+     * The operators' constraints on nodes, by ID.
      *
      * @param leaving must hold no replica
      * @param locked should lead no group, and get no new replica

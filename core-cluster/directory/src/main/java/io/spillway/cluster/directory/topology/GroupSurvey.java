@@ -10,10 +10,10 @@ import io.spillway.cluster.directory.topology.GroupMap.Group;
 import io.spillway.cluster.directory.topology.GroupMap.Replica;
 
 /**
- * What the nodes say of their replicas at one moment.
+ * The state of the replicas, as their nodes reported it at one moment.
  *
- * @param nodes those that answered
- * @param replicas those that run, by name
+ * @param nodes the nodes that responded
+ * @param replicas the running replicas, by name
  * @param absent members whose nodes do not have their files
  */
 public record GroupSurvey(Set<String> nodes, Map<String, Status> replicas, Set<String> absent) {

@@ -273,7 +273,7 @@ class DirectoryEngineTest {
         open();
         for (String key : List.of("inl7", "inl6")) {
             assertThatThrownBy(() -> current(container, key)).as(key).isInstanceOf(ObjectStoreException.Damaged.class)
-                    .hasMessageContaining("a row of table version is not as it was written");
+                    .hasMessageContaining("a row of table version has a checksum mismatch");
         }
         assertThat(directory.propose(writes.put(container, "inl7", 1))).isInstanceOfSatisfying(Outcome.Refused.class,
                 refused -> assertThat(refused.refusal()).isInstanceOf(Refusal.Damaged.class));
@@ -294,7 +294,7 @@ class DirectoryEngineTest {
         }
         open();
         assertThatThrownBy(() -> directory.findContainer(BUCKET))
-                .hasMessageContaining("a row of table meta1 is not as it was written");
+                .hasMessageContaining("a row of table meta1 has a checksum mismatch");
     }
 
     @Test

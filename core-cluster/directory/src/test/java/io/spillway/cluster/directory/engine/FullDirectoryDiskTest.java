@@ -196,7 +196,7 @@ class FullDirectoryDiskTest {
         assertThatThrownBy(() -> directory.backups().copyTo(bucket, copy))
                 .isInstanceOf(ObjectStoreException.InsufficientStorage.class)
                 .hasMessageMatching(
-                        "a copy of its metadata needs [0-9]{2},[0-9]{3},[0-9]{3} bytes for a moment, and [0-9,]{1,9} are left.*");
+                        "the metadata backup needs [0-9]{2},[0-9]{3},[0-9]{3} bytes of temporary space, but only [0-9,]{1,9} are available.*");
         assertThat(copy).doesNotExist();
         disk.makeRoom();
         assertThat(directory.backups().copyTo(bucket, copy)).isEqualTo(3000);

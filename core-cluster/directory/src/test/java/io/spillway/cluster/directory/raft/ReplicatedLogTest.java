@@ -241,7 +241,7 @@ class ReplicatedLogTest {
         assertThatThrownBy(
                 () -> ReplicatedLog.open(directory, SETTINGS, new Recorder(), new Membership.Alone(), () -> {}))
                 .isInstanceOf(IOException.class).hasMessageContainingAll("log_inprogress_0 at byte", "entries 3 to 3",
-                        "answered in the last seconds", consent.toString());
+                        "acknowledged just before the node stopped", consent.toString());
         Files.createFile(consent);
         Recorder recorder = new Recorder();
         try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder, new Membership.Alone(), () -> {})) {
